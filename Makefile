@@ -262,7 +262,7 @@ lab.frameworks = $(LAB_TEST) ./frameworks -live $(FRAMEWORKS) $(FLAGS)
 lab.remedies = $(LAB_TEST) ./remedies -every-cause $(FLAGS)
 lab.drills = $(LAB_TEST) ./drills -libraries franz-go,librdkafka,aiokafka,kafka-python $(FLAGS) && $(LAB_TEST) ./drills -run Journals -journals -parallel 8
 lab.soak = $(LAB_TEST) ./doctor -run '^Test(Soak|Size)$$' $(or $(strip $(SOAK) $(FLAGS)),-soak 30m -size 1)
-# Some consumers hang until their time is up, so several libraries run at once. It also needs cargo, and Node.js 24 or micromamba.
+# Some consumers hang until their time is up, so several libraries run at once. It also needs cargo and Node.js.
 lab.codecs = $(LAB_TEST) -parallel $(PARALLEL) ./codecs -libraries $(CODECS) $(FLAGS)
 # These tests need network namespaces.
 lab.suites = go -C interop run ./suites $(SUITES) $(FLAGS)

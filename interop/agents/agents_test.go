@@ -16,11 +16,11 @@ var script string
 
 // packages are the client and what it needs.
 const packages = `mcp==2.4.1
-annotated_types==0.8.0 anyio==4.16.0 attrs==26.1.0 cffi==2.1.1 click==8.5.1 cryptography==51.0.1 h11==0.16.0 httpcore2==2.18.2
-httpx2==2.18.2 idna==3.22 jsonschema==4.26.0 jsonschema_specifications==2025.9.1 mcp_types==2.4.1 opentelemetry_api==1.46.2
-pycparser==3.12 pydantic==2.14.4 pydantic_core==2.50.5 pyjwt==2.15.1 python_multipart==0.0.37 referencing==0.37.0
-rpds_py==2026.9.1 sse_starlette==4.0.1 starlette==1.11.2 truststore==0.10.5 typing_extensions==4.16.0 typing_inspection==0.4.5
-uvicorn==0.58.0 `
+annotated_types==0.9.0 anyio==4.17.0 attrs==26.2.0 cffi==2.1.1 click==8.5.1 cryptography==51.0.1 h11==0.16.0 httpcore2==2.19.0
+httpx2==2.19.0 idna==3.22 jsonschema==4.26.0 jsonschema_specifications==2025.9.1 mcp_types==2.4.1 opentelemetry_api==1.46.2
+pycparser==3.13 pydantic==2.14.4 pydantic_core==2.50.5 pyjwt==2.16.0 python_multipart==0.0.38 referencing==0.37.0
+rpds_py==2026.12.2 sse_starlette==5.0.1 starlette==1.11.2 truststore==0.10.5 typing_extensions==4.16.0 typing_inspection==0.4.5
+uvicorn==0.59.1 `
 
 func TestPythonClient(t *testing.T) {
 	kscope, err := tool.Build(t.Context(), t.TempDir())

@@ -39,7 +39,7 @@ func command(ctx context.Context, library string) (*exec.Cmd, error) {
 	case Librdkafka:
 		return tool.Python(ctx, []string{mockclients.ConfluentKafka}, python, library)
 	case AioKafka:
-		return tool.Python(ctx, []string{"aiokafka==0.14.0", "async-timeout==5.0.1", "packaging==26.4", "typing-extensions==4.16.0"}, python, library)
+		return tool.Python(ctx, []string{"aiokafka==0.15.0", "async-timeout==5.0.1", "packaging==26.4", "typing-extensions==4.16.0"}, python, library)
 	}
 	return nil, fmt.Errorf("unknown library %q", library)
 }

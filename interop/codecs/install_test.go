@@ -37,7 +37,7 @@ func python(script, name string, further ...string) installer {
 
 func javaScript(script, name string) installer {
 	return func(ctx context.Context, adapters, version string) (*exec.Cmd, error) {
-		node, err := currentNode(ctx)
+		node, err := tool.Path("node")
 		if err != nil {
 			return nil, err
 		}
@@ -46,21 +46,6 @@ func javaScript(script, name string) installer {
 		cmd.Env = append(os.Environ(), "NODE_PATH="+modules)
 		return cmd, err
 	}
-}
-
-// currentNode returns a Node.js that is new enough for @platformatic/kafka: that on the PATH, or else one from conda-forge.
-func currentNode(ctx context.Context) (string, error) {
-	const release = "nodejs=24.16.0"
-	if exec.CommandContext(ctx, "node", "-e", "process.exit(parseInt(process.versions.node) < 24 ? 1 : 0)").Run() == nil {
-		return "node", nil
-	}
-	dir, err := tool.Cached(ctx, filepath.Join("codecs", release), func(dir string) error {
-		return download(ctx, dir, "micromamba", "create", "-q", "-y", "-p", filepath.Join(dir, "env"), "-c", "conda-forge", release)
-	})
-	if err != nil {
-		return "", fmt.Errorf("no Node.js 24: %w", err)
-	}
-	return filepath.Join(dir, "env", "bin", "node"), nil
 }
 
 func java(ctx context.Context, adapters, _ string) (*exec.Cmd, error) {

@@ -26,7 +26,7 @@ type library struct {
 }
 
 func libraries() []library {
-	const typing, cramjam = "typing-extensions==4.16.0", "cramjam==2.15.1"
+	const typing, cramjam = "typing-extensions==4.16.0", "cramjam==2.16.0"
 	return []library{
 		{name: "kafka-clients", version: lab.Newest, install: java},
 		{name: "confluent-kafka", version: "2.16.2", install: python("adapt_confluent.py", "confluent-kafka")},
@@ -34,11 +34,11 @@ func libraries() []library {
 			install: python("adapt_kafka_python.py", "kafka-python", cramjam, "python-snappy==0.7.3", "lz4==4.4.5", "xxhash==4.1.0", "zstandard==0.26.0")},
 		{name: "aiokafka", version: "0.15.0", install: python("adapt_aiokafka.py", "aiokafka", typing, cramjam)},
 		{name: "kio", version: "0.6.5", unit: message.Body, install: python("adapt_kio.py", "kio", typing, "crc32c==2.9.post0")},
-		{name: "franz-go", version: "v1.22.5", unit: message.Body,
+		{name: "franz-go", version: "v1.22.6", unit: message.Body,
 			install: golang("github.com/twmb/franz-go", []string{"franz.go"}, "github.com/twmb/franz-go/pkg/kmsg@v1.15.3")},
-		{name: "sarama", version: "v1.62.0", unit: message.Frame, byHand: true, install: golang("github.com/IBM/sarama", []string{"sarama.go", "sarama_export.go"})},
+		{name: "sarama", version: "v1.63.0", unit: message.Frame, byHand: true, install: golang("github.com/IBM/sarama", []string{"sarama.go", "sarama_export.go"})},
 		{name: "kafka-go", version: "v0.4.51", unit: message.Frame, byHand: true, install: golang("github.com/segmentio/kafka-go", []string{"kafkago.go"})},
-		{name: "@platformatic/kafka", version: "2.15.0", unit: message.Body, install: javaScript("platformatic.mjs", "@platformatic/kafka")},
+		{name: "@platformatic/kafka", version: "2.20.0", unit: message.Body, install: javaScript("platformatic.mjs", "@platformatic/kafka")},
 		{name: "kafkajs", version: "2.2.4", install: javaScript("kafkajs.mjs", "kafkajs")},
 		{name: "kafka-protocol", version: "0.19.0", unit: message.Body, install: rust("messages")},
 	}

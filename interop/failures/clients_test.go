@@ -58,7 +58,7 @@ func libraries(ctx context.Context) map[string]library {
 		"java": java(ctx), "kafkajs": kafkaJS(ctx), "sarama": saramaClient, "franz-go": franz, "kafka-go": kafkaGo,
 		"librdkafka":   python(ctx, "librdkafka", mockclients.ConfluentKafka),
 		"kafka-python": python(ctx, "kafka-python", mockclients.KafkaPython),
-		"aiokafka":     python(ctx, "aiokafka", "aiokafka==0.14.0", "async-timeout==5.0.1", "packaging==25.0", "typing_extensions==4.15.0"),
+		"aiokafka":     python(ctx, "aiokafka", "aiokafka==0.15.0", "async-timeout==5.0.1", "packaging==26.4", "typing_extensions==4.16.0"),
 	}
 }
 

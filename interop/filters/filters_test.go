@@ -31,7 +31,7 @@ var (
 //go:embed judge.py
 var script string
 
-var packages = []string{"duckdb==2.0.1", "fastavro==1.14.0", "protobuf==7.37.1"}
+var packages = []string{"duckdb==2.0.1", "fastavro==1.16.0", "protobuf==7.37.1"}
 
 // zone is the local one. Its clocks change within the times of the records.
 const zone = "Europe/Berlin"

@@ -9,8 +9,8 @@ import (
 
 // Requirements of the Python clients, which have no dependencies.
 const (
-	KafkaPython    = "kafka-python==3.0.12"
-	ConfluentKafka = "confluent-kafka==2.16.1"
+	KafkaPython    = "kafka-python==3.0.13"
+	ConfluentKafka = "confluent-kafka==2.16.2"
 )
 
 //go:embed client.py

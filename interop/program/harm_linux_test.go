@@ -80,7 +80,7 @@ func (w *world) testPython(t *testing.T, plain, secure string) {
 		w.run(t, `only 3 get a breakpoint(.*\n)+note: 1 exchange`, "python3", "-I", "harm.py", "libraries", secure)
 	})
 	t.Run("gevent", func(t *testing.T) {
-		const gevent = "gevent==25.5.1"
+		const gevent = "gevent==26.9.0"
 		w.install(t, "python", filepath.Join("python", gevent+"+"+version), func(dir string) *exec.Cmd {
 			return exec.Command("python3", "-m", "pip", "install", "--quiet", "--only-binary=:all:", "--python-version", version, "--target", dir, gevent)
 		})

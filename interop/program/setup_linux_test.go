@@ -176,13 +176,13 @@ func (w *world) producer(t testing.TB, name string) producer {
 		w.install(t, "node_modules", filepath.Join("npm", mockclients.KafkaJS), func(dir string) *exec.Cmd {
 			return exec.Command("npm", "install", "--silent", "--no-audit", "--no-fund", "--prefix", dir, mockclients.KafkaJS)
 		})
-		command = []string{"node", "client.js"}
+		command = []string{"node", "--disable-warning=TimeoutNegativeWarning", "client.js"} // KafkaJS causes that warning
 	case "franz-go", "sarama":
 		must(t, process.Run(t.Context(), exec.Command("go", "build", "-ldflags=-s -w", "-o", w.path("producer"), "./testdata/goclient")))
 		command = []string{"./producer", name}
 	default:
 		version := w.need(t, "python3", "-c", "import sys; print('%d.%d' % sys.version_info[:2])")
-		packages := []string{mockclients.KafkaPython, mockclients.ConfluentKafka, "aiokafka==0.14.0", "async-timeout==5.0.1", "packaging==25.0", "typing-extensions==4.15.0"}
+		packages := []string{mockclients.KafkaPython, mockclients.ConfluentKafka, "aiokafka==0.15.0", "async-timeout==5.0.1", "packaging==26.4", "typing-extensions==4.16.0"}
 		w.install(t, "python", filepath.Join("python", strings.Join(packages[:3], "+")+"+"+version), func(dir string) *exec.Cmd {
 			flags := []string{"-m", "pip", "install", "--quiet", "--no-deps", "--only-binary=:all:", "--python-version", version, "--target", dir}
 			return exec.Command("python3", append(flags, packages...)...)

@@ -30,8 +30,12 @@ func PythonPackages(ctx context.Context, packages ...string) (dir string, err er
 	if err != nil {
 		return "", err
 	}
-	// Lists that begin with the same package must not share a directory.
-	list := sha256.Sum256([]byte(strings.Join(packages, " ")))
+	version, err := exec.CommandContext(ctx, python, "--version").Output()
+	if err != nil {
+		return "", fmt.Errorf("python3 --version: %w", err)
+	}
+	// Lists that begin with the same package must not share a directory, and compiled packages are for one version of Python.
+	list := sha256.Sum256(append(version, strings.Join(packages, " ")...))
 	name := fmt.Sprintf("%s-%x", packages[0], list[:4])
 	return Cached(ctx, filepath.Join("python", name), func(dir string) error {
 		cmd := exec.Command(python, append([]string{"-m", "pip", "install", "--quiet", "--no-deps", "--target", dir}, packages...)...)

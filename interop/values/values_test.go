@@ -31,11 +31,11 @@ var apicurio = flag.Bool("apicurio", false, "also test with Apicurio's registry,
 var script string
 
 // packages are those of confluent-kafka with the extras for registries.
-const packages = `confluent-kafka==2.16.2 Authlib==1.10.0 anyio==4.16.0 attrs==26.1.0 avro==1.12.2 cachetools==8.0.5
-certifi==2026.10.19.post1 cffi==2.1.1 charset-normalizer==3.5.3 cryptography==51.0.1 fastavro==1.14.0
-googleapis-common-protos==1.76.0 h11==0.16.0 httpcore2==2.18.2 httpx2==2.18.2 idna==3.22 joserfc==1.8.0
-jsonschema-specifications==2025.9.1 jsonschema==4.26.0 protobuf==7.37.1 pycparser==3.12 referencing==0.37.0
-requests==2.34.2 rpds-py==2026.9.1 truststore==0.10.5 typing_extensions==4.16.0 urllib3==2.8.1`
+const packages = `confluent-kafka==2.16.2 Authlib==1.10.0 anyio==4.17.0 attrs==26.2.0 avro==1.12.2 cachetools==8.0.5
+certifi==2026.10.19.post1 cffi==2.1.1 charset-normalizer==3.5.3 cryptography==51.0.1 fastavro==1.16.0
+googleapis-common-protos==1.76.1 h11==0.16.0 httpcore2==2.19.0 httpx2==2.19.0 idna==3.22 joserfc==1.8.0
+jsonschema-specifications==2025.9.1 jsonschema==4.26.0 protobuf==7.37.1 pycparser==3.13 referencing==0.37.0
+requests==2.34.2 rpds-py==2026.12.2 truststore==0.10.5 typing_extensions==4.16.0 urllib3==2.8.1`
 
 type output struct {
 	Cases []struct {
