@@ -20,7 +20,7 @@ func TestDefects(t *testing.T) {
 		name, library, faulty, corrected, vector, difference string
 	}{
 		{"Snappy in Java's framing", "@platformatic/kafka", "1.34.0", "2.2.3", "batch-snappy", "RuntimeError"},
-		{"tagged fields are skipped wrongly", "@platformatic/kafka", "2.2.3", "2.4.0", "FetchResponse@17 full", "partitions: expected 2 elements"},
+		{"tagged fields are skipped wrongly", "@platformatic/kafka", "2.2.3", "2.4.0", "FetchResponse@17 full", "abortedTransactions: expected 2 elements"},
 		{"null metadata", "sarama", "v1.46.1", "v1.48.0", "OffsetFetchResponse@6 edge:null", "invalid byteslice length"},
 		{"a flexible header too early", "sarama", "v1.47.0", "v1.48.0", "ElectLeadersResponse@1 typical", "insufficient data"},
 		{"a tagged struct without tagged fields", "sarama", "v1.50.3", "v1.60.0", "FetchResponse@12 full", "expected a varint that ends"},

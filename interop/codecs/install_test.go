@@ -29,7 +29,11 @@ func python(script, name string, further ...string) installer {
 			}
 			dirs = append(dirs, dir)
 		}
-		cmd := exec.Command("python3", filepath.Join(adapters, "python", script))
+		interpreter, err := tool.Interpreter(ctx)
+		if err != nil {
+			return nil, err
+		}
+		cmd := exec.Command(interpreter, filepath.Join(adapters, "python", script))
 		cmd.Env = append(os.Environ(), "PYTHONPATH="+strings.Join(dirs, string(os.PathListSeparator)))
 		return cmd, nil
 	}

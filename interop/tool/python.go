@@ -19,14 +19,32 @@ func Python(ctx context.Context, packages []string, script string, args ...strin
 	if err != nil {
 		return nil, err
 	}
-	cmd := exec.Command("python3", append([]string{"-c", script}, args...)...)
+	python, err := Interpreter(ctx)
+	if err != nil {
+		return nil, err
+	}
+	cmd := exec.Command(python, append([]string{"-c", script}, args...)...)
 	cmd.Env = append(os.Environ(), "PYTHONPATH="+dir)
 	return cmd, nil
 }
 
+// Interpreter returns the path of the Python for which packages are installed. The command python3 can be another
+// one in each directory, because of files named .python-version.
+func Interpreter(ctx context.Context) (string, error) {
+	python, err := Path("python3")
+	if err != nil {
+		return "", err
+	}
+	path, err := exec.CommandContext(ctx, python, "-c", "import sys; print(sys.executable)").Output()
+	if err != nil {
+		return "", fmt.Errorf("path of python3: %w", err)
+	}
+	return strings.TrimSpace(string(path)), nil
+}
+
 // PythonPackages installs packages without their dependencies once, and returns their directory for PYTHONPATH.
 func PythonPackages(ctx context.Context, packages ...string) (dir string, err error) {
-	python, err := Path("python3")
+	python, err := Interpreter(ctx)
 	if err != nil {
 		return "", err
 	}
