@@ -57,7 +57,7 @@ BENCHTIME ?= 0.5s
 SCREENSHOTS ?= screenshots
 
 # Programs that the interop tests need, as command:package of Debian.
-TOOLS := gcc:build-essential javac:openjdk-17-jdk-headless mvn:maven tshark:tshark tcpdump:tcpdump kcat:kcat tmux:tmux chromium-headless-shell:chromium-headless-shell firefox-esr:firefox-esr npm:npm python3:python3 pip3:python3-pip krb5kdc:krb5-kdc kadmin.local:krb5-admin-server kinit:krb5-user prometheus:prometheus promtool:prometheus
+TOOLS := gcc:build-essential javac:openjdk-25-jdk-headless mvn:maven tshark:tshark tcpdump:tcpdump kcat:kcat tmux:tmux chromium-headless-shell:chromium-headless-shell firefox-esr:firefox-esr npm:npm python3:python3 pip3:python3-pip krb5kdc:krb5-kdc kadmin.local:krb5-admin-server kinit:krb5-user prometheus:prometheus promtool:prometheus
 
 # Compiling takes most of the time. For these packages, inlining is half of it, and saves the tests less than that.
 # It also saves allocations, so the packages whose allocations TestGrowth measures keep it.

@@ -44,7 +44,7 @@ jobs:
   ci:
     runs-on: ubuntu-latest
     container:
-      image: golang:1.27-bookworm
+      image: golang:1.27-trixie
       options: --privileged
     timeout-minutes: 90
     steps:
@@ -52,6 +52,9 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: "26"
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
       - run: git config --global --add safe.directory "$PWD"
       - run: bash .ci/run
 

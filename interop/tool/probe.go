@@ -7,8 +7,8 @@ import (
 	"strconv"
 )
 
-// leastJava is the release of Java that Kafka's brokers need.
-const leastJava = 17
+// leastJava is the release of Java that the tests are written for. Its brokers send other TLS alerts than those of Java 17.
+const leastJava = 25
 
 var javaRelease = regexp.MustCompile(`(?m)(?:version "|^javac )(\d+)`)
 

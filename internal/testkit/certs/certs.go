@@ -14,7 +14,10 @@ import (
 // Authority returns a self-signed certificate that can issue others.
 func Authority(t testing.TB, name string) tls.Certificate {
 	t.Helper()
-	return Issue(t, tls.Certificate{}, &x509.Certificate{Subject: pkix.Name{CommonName: name}, IsCA: true, BasicConstraintsValid: true})
+	return Issue(t, tls.Certificate{}, &x509.Certificate{
+		Subject: pkix.Name{CommonName: name}, IsCA: true, BasicConstraintsValid: true,
+		KeyUsage: x509.KeyUsageCertSign, // Python refuses an authority without it
+	})
 }
 
 // Server returns the template of a server's certificate for the given host names.
