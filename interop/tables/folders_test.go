@@ -239,7 +239,7 @@ func checkFindings(t *testing.T, dir string, rows []string) {
 func askOthers(t *testing.T, dir, queries string, want map[string][]string) {
 	for _, views := range []string{"clickhouse", "clickhouse-tables"} {
 		t.Run(views, func(t *testing.T) {
-			cmd, err := tool.Python(t.Context(), []string{"chdb==4.6.0", "chdb-core==26.12.0"}, script, views, dir, queries)
+			cmd, err := tool.Python(t.Context(), clickHouse, script, views, dir, queries)
 			tool.Require(t, err)
 			same(t, results(t, cmd, nil), want)
 		})

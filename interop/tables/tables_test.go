@@ -38,6 +38,10 @@ func TestQuestions(t *testing.T) {
 	t.Run("engines", func(t *testing.T) { askEngines(t, dir, queries, want) })
 }
 
+// clickHouse has the packages of an embedded ClickHouse. With chdb-core 26.12, a DELETE with a subquery does not find
+// its database. Earlier releases do not run on Python 3.15, which is the reason for .python-version.
+var clickHouse = []string{"chdb==4.6.0", "chdb-core==26.11.1"}
+
 // askEngines compares the results of ClickHouse and Spark with those of DuckDB.
 func askEngines(t *testing.T, dir, queries string, want map[string][]string) {
 	if !*engines {
@@ -45,7 +49,7 @@ func askEngines(t *testing.T, dir, queries string, want map[string][]string) {
 	}
 	for _, views := range []string{"clickhouse", "clickhouse-tables"} {
 		t.Run(views, func(t *testing.T) {
-			cmd, err := tool.Python(t.Context(), []string{"chdb==4.6.0", "chdb-core==26.12.0"}, script, views, dir, queries)
+			cmd, err := tool.Python(t.Context(), clickHouse, script, views, dir, queries)
 			tool.Require(t, err)
 			same(t, results(t, cmd, nil), want)
 		})
