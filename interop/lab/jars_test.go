@@ -34,7 +34,7 @@ func TestFetchErrors(t *testing.T) {
 	t.Setenv("PATH", bin)
 	for _, c := range []struct{ command, script, want string }{
 		{"", "", "command mvn: missing"}, {"mvn", "echo no such artifact; exit 1", "command java: missing"},
-		{"java", `echo 'openjdk version "17"'`, "no such artifact"},
+		{"java", `echo 'openjdk version "25"'`, "no such artifact"},
 	} {
 		if c.command != "" {
 			if err := os.WriteFile(filepath.Join(bin, c.command), []byte("#!/bin/sh\n"+c.script+"\n"), 0o755); err != nil {
