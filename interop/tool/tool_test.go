@@ -32,6 +32,7 @@ func TestCommandsThatDoNotWork(t *testing.T) {
 	for script, isMissing := range map[string]bool{
 		"echo Unable to locate a Java Runtime. >&2; exit 1": true,
 		`echo 'openjdk version "1.8.0_402"' >&2`:            true,
+		`echo 'openjdk version "21.0.2" 2024-01-16' >&2`:    true,
 		`echo 'openjdk version "25.0.3" 2026-04-21' >&2`:    false,
 	} {
 		if err := os.WriteFile(filepath.Join(dir, "java"), []byte("#!/bin/sh\n"+script), 0o700); err != nil {
