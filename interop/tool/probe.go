@@ -7,7 +7,7 @@ import (
 	"strconv"
 )
 
-// leastJava is the release of Java that the tests are written for. Its brokers send other TLS alerts than those of Java 17.
+// leastJava is the oldest release of Java for the tests. The TLS alerts that they expect from a broker depend on it.
 const leastJava = 25
 
 var javaRelease = regexp.MustCompile(`(?m)(?:version "|^javac )(\d+)`)
