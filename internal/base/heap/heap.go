@@ -47,14 +47,15 @@ const liveLimit = 800 << 20
 // ForLiveTraffic suits traffic without end, whose messages can take some more bytes than usual.
 func ForLiveTraffic(further int) { setLimit(liveLimit + int64(further)) }
 
-// Collections of more than smallState take a noticeable share of the time, so the part beyond it gets more room. Such a heap has no
-// limit, because near a limit it would be collected without pause. A page stays open on a laptop, and gets less room from largeState on.
+// Collections of more than smallState take a noticeable share of the time, so the part beyond it gets more room, until the heap has
+// largeHeap. That is no limit, because near a limit the heap would be collected without pause: it can always grow by leastLargeGrowth.
+// A page stays open on a laptop, and gets only that from largeState on.
 const (
-	smallState      = 48 << 20
-	largeState      = 96 << 20
-	largeGrowth     = 160
-	largePageGrowth = 45
-	mostRoom        = 352 << 20 // unless the state itself is larger, as in an outage of a large cluster
+	smallState       = 48 << 20
+	largeState       = 96 << 20
+	largeHeap        = 680 << 20 // with the program itself, that leaves about a quarter of the memory in deploy/kubernetes-doctor.yaml
+	largeGrowth      = 160
+	leastLargeGrowth = 45
 )
 
 // ForCluster suits a command that polls a cluster. Without a page, a small state stays small too, at the price of frequent
@@ -69,12 +70,13 @@ func growthForCluster(live int64, hasPage bool) int {
 	case live < largeState && hasPage:
 		return growthOf(live, tightGrowth)
 	case hasPage:
-		return largePageGrowth
+		return leastLargeGrowth
 	case live <= smallState:
 		return tightGrowth
 	}
-	room := (smallState*tightGrowth + (live-smallState)*largeGrowth) / 100
-	return int(100 * min(room, max(mostRoom, live)) / live)
+	wanted := (smallState*tightGrowth + (live-smallState)*largeGrowth) / live
+	allowed := max(100*(largeHeap-live)/live, leastLargeGrowth)
+	return int(min(wanted, allowed))
 }
 
 // ExpectInput gives the beginning of the heap huge pages, if files of a size take long enough to read. Traffic goes through

@@ -26,7 +26,13 @@ func TestGrowthForCluster(t *testing.T) {
 	for _, c := range []struct {
 		live        int64
 		watch, page int
-	}{{20 << 20, tightGrowth, 100}, {128 << 20, 111, largePageGrowth}, {320 << 20, 110, largePageGrowth}, {2000 << 20, 100, largePageGrowth}} {
+	}{
+		{20 << 20, tightGrowth, 100},
+		{128 << 20, 111, leastLargeGrowth},
+		{340 << 20, 100, leastLargeGrowth},
+		{400 << 20, 70, leastLargeGrowth},
+		{2000 << 20, leastLargeGrowth, leastLargeGrowth},
+	} {
 		if watch, page := growthForCluster(c.live, false), growthForCluster(c.live, true); watch != c.watch || page != c.page {
 			t.Errorf("%d live bytes: got %d %% and %d %%, want %d %% and %d %%", c.live, watch, page, c.watch, c.page)
 		}
