@@ -74,6 +74,10 @@ func BenchmarkLargeCluster(b *testing.B) {
 	b.Run("outage-ui", func(b *testing.B) {
 		m.alone(b, &site{outage: outage}, task{title: "`ui` while three brokers fail", run: (*site).ui})
 	})
+	b.Run("outage-deployment", func(b *testing.B) {
+		const title = "`--watch --metrics` in a long outage"
+		m.alone(b, &site{outage: outage}, task{title: title, run: (*site).deployment, mostMiB: deploymentMiB})
+	})
 	fmt.Print("\n| task | processor time | compared with | ratio | times a tenth of the cluster | memory | collector |\n",
 		"|---|---|---|---|---|---|---|\n", m.rows.String(), "\n")
 }

@@ -107,6 +107,19 @@ func (s *site) watchWhile(wait func()) cost {
 	return s.serve(func(func() string) { wait() }, "doctor", s.addr, "--watch", "--interval", interval.String())
 }
 
+// deployment returns the cost of the command in deploy/kubernetes-doctor.yaml, with a scrape for each poll. The state of a watch grows
+// until it has asked for everything again, after 20 polls, so this has more of them, at a shorter interval.
+func (s *site) deployment() cost {
+	const polls, short = 25, interval / 3
+	return s.serve(func(address func() string) {
+		url := address()
+		for range polls {
+			time.Sleep(short)
+			s.scrape(url)
+		}
+	}, "doctor", s.addr, "--watch", "--metrics", "127.0.0.1:0", "--interval", short.String())
+}
+
 // ui returns the cost with an open page. Like a browser, it loads the overview again at each change.
 func (s *site) ui() cost {
 	return s.serve(func(address func() string) {
