@@ -103,8 +103,8 @@ func (s *Shift) formerText() string {
 }
 
 func (s *Shift) wholeText() string {
-	before := Labels(s.Before)
-	after := Labels(s.After)
+	before := knownLabels(s.Before)
+	after := knownLabels(s.After)
 	thing := s.Noun()
 	if s.Kind == Key && (before == None || after == None) {
 		thing = "a key"
@@ -125,11 +125,19 @@ func (s *Shift) wholeText() string {
 	case before == Various && after == Hidden:
 		return thing + " now has only a few values"
 	case before == Usual, before == Hidden, before == Various:
-		return thing + " " + strings.Replace(is(after), " ", " now ", 1)
+		return thing + " " + isNow(after)
 	case after == Usual:
 		return thing + " is as usual again"
 	}
 	return thing + " went from " + before + " to " + after
+}
+
+// knownLabels is like Labels, but omits Various beside Hidden, because a reader cannot tell their values apart.
+func knownLabels(all []Share) string {
+	if slices.ContainsFunc(all, func(s Share) bool { return s.Label == Hidden }) {
+		all = lists.Where(all, func(s Share) bool { return s.Label != Various })
+	}
+	return Labels(all)
 }
 
 // is returns the predicate for a label.
@@ -141,6 +149,14 @@ func is(label string) string {
 		return "has " + Various
 	}
 	return "is " + label
+}
+
+// isNow returns the predicate for a new label.
+func isNow(label string) string {
+	if label == Hidden || label == Various {
+		return "now " + is(label)
+	}
+	return "is now " + label
 }
 
 // Labels returns some labels as one phrase.
