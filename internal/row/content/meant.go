@@ -216,13 +216,10 @@ func (b below) MeaningsAt(steps []string) []walk.Meaning {
 
 // Cell returns the row for a list. An update has only the columns that have changed, if the record shows them.
 func (r *Row) Cell() string {
-	if r.change.Row() == nil {
-		return r.whole.Cell()
-	}
-	if text := r.change.Differences(); text != "" {
+	if text := r.change.Summary(); text != "" {
 		return text
 	}
-	return string(r.change.Row())
+	return r.whole.Cell()
 }
 
 // Differences returns the columns that an update has changed, or "".

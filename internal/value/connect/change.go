@@ -44,6 +44,7 @@ func CodeOf(name string) []byte {
 type Change struct {
 	Op
 	Before, After []byte // objects; nil if the event has none
+	source        []byte // an object, or nil
 }
 
 // ChangeOf returns the change in compact JSON without an envelope. It reports false for all other JSON.
@@ -51,7 +52,6 @@ func ChangeOf(text []byte) (c Change, ok bool) {
 	if !MayBeWrapped(text) {
 		return c, false
 	}
-	hasTable := false
 	root := walk.Node{Text: text}
 	for _, field := range root.Items() {
 		switch field.Name {
@@ -62,10 +62,12 @@ func ChangeOf(text []byte) (c Change, ok bool) {
 		case "after":
 			c.After = rowIn(&field)
 		case "source":
-			hasTable = field.Kind() == "object" && walk.MemberOf(field.Text, "connector") != nil
+			if field.Kind() == "object" && walk.MemberOf(field.Text, "connector") != nil {
+				c.source = field.Text
+			}
 		}
 	}
-	return c, c.Name != "" && (c.Before != nil || c.After != nil || hasTable)
+	return c, c.Name != "" && (c.Before != nil || c.After != nil || c.source != nil)
 }
 
 func opOf(code []byte) Op {
@@ -98,6 +100,20 @@ func (c *Change) Row() []byte {
 		return c.After
 	}
 	return c.Before
+}
+
+// Summary returns the columns that have changed, or else the rows that the change is about. It returns "" for a change without rows.
+func (c *Change) Summary() string {
+	if c.Name == Truncate {
+		if table := member(walk.Node{Text: c.source}, "table"); table.Text != nil && table.Kind() == "string" {
+			return "all rows of " + table.Unquote()
+		}
+		return "all rows"
+	}
+	if text := c.Differences(); text != "" {
+		return text
+	}
+	return string(c.Row())
 }
 
 // Differences returns the columns that have changed, such as "balance 323.22 → 346.49, tier free → pro". It returns "" if there

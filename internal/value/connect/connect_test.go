@@ -57,13 +57,18 @@ func TestChange(t *testing.T) {
 	for text, want := range map[string]string{
 		`{"before":{"a":1,"b":"x","gone":2},"after":{"a":1,"b":"","new":null},"op":"u"}`: `update b x → "", new - → null, gone 2 → -`,
 		`{"before":"{\"a\": 1}","after":"{\"a\": 2}","op":"u"}`:                          `update a 1 → 2`,
-		`{"before":null,"after":null,"source":{"connector":"mysql"},"op":"t"}`:           `truncate `,
-		`{"op":"add","after":{}}`: "",
-		`{"op":"u","user":"ann"}`: "",
+		`{"before":null,"after":null,"source":{"connector":"mysql"},"op":"t"}`:           `truncate all rows`,
+		`{"source":{"connector":"postgresql","table":"orders"},"op":"t"}`:                `truncate all rows of orders`,
+		`{"source":{"connector":"postgresql","table":null},"op":"t"}`:                    `truncate all rows`,
+		`{"before":{"a":1},"op":"t"}`:                                                    `truncate all rows`,
+		`{"before":{"a":1},"after":null,"op":"d"}`:                                       `delete {"a":1}`,
+		`{"source":{"connector":"postgresql"},"op":"m","message":{}}`:                    `message `,
+		`{"op":"add","after":{}}`:                                                        "",
+		`{"op":"u","user":"ann"}`:                                                        "",
 	} {
 		got := ""
 		if c, ok := connect.ChangeOf([]byte(text)); ok {
-			got = c.Name + " " + c.Differences()
+			got = c.Name + " " + c.Summary()
 		}
 		if got != want {
 			t.Errorf("%s: got %q, want %q", text, got, want)
