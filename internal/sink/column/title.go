@@ -56,10 +56,17 @@ func entitle(all []Column) {
 
 func (l *Layout) title(column int) string {
 	c := &l.set.Columns[column]
-	title := c.Title
 	if l.compact {
-		title = cmp.Or(c.short, title)
+		return c.styled(cmp.Or(c.short, c.Title))
 	}
+	return c.Heading()
+}
+
+// Heading returns the title as a table prints it.
+func (c Column) Heading() string { return c.styled(c.Title) }
+
+// styled returns a title in upper case, unless it is a path.
+func (c Column) styled(title string) string {
 	if c.isPath {
 		return term.OneLine(title)
 	}

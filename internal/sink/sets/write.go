@@ -58,11 +58,7 @@ func (c *Counts) newTable(groups []Group, now time.Time) *table {
 	times := timeTexts{layout: layoutFor(groups, now), unit: time.Second, zone: now.Location(), none: "-"}
 	t := &table{Counts: c, first: times, last: times}
 	for _, of := range c.Columns.Columns {
-		title := of.Name
-		if !strings.ContainsAny(title, ".[") {
-			title = strings.ToUpper(title)
-		}
-		t.columns = append(t.columns, term.GridColumn{Title: term.OneLine(title), Readable: term.KeyWidth})
+		t.columns = append(t.columns, term.GridColumn{Title: of.Heading(), Readable: term.KeyWidth})
 	}
 	t.columns = append(t.columns, term.GridColumn{Title: "RECORDS", Right: true}, term.GridColumn{Title: "SHARE", Right: true},
 		term.GridColumn{Title: "FIRST", Rank: 1}, term.GridColumn{Title: "LAST", Rank: 1})
