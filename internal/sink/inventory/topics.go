@@ -57,8 +57,7 @@ func topicsOf(m *model.Cluster, partitions [][]*model.Partition, began time.Time
 func (t *Topic) addPartitions(m *model.Cluster, all []*model.Partition, began time.Time, isBrief bool) {
 	var records, bytes total
 	for _, p := range all {
-		hasEnd := isCurrent(&p.End, began)
-		records.add(max(p.End.V-p.Start.V, 0), hasEnd && isCurrent(&p.Start, began))
+		records.add(max(p.End.V-p.Start.V, 0), isCurrent(&p.End, began) && hasStart(p, began))
 		bytes.add(m.SizeOf(p))
 		t.Replicas = min(t.Replicas, len(p.Replicas.V))
 		if !isBrief || p.Leader.V == model.NoLeader || behind(p) != nil {
@@ -87,16 +86,21 @@ func isCurrent(offset *model.Value[int64], began time.Time) bool {
 	return offset.Known() && !offset.At.Before(began)
 }
 
+// hasStart reports whether the start offset of a partition counts. In a large cluster, most rounds only ask for the end, so the start
+// of an earlier round counts as long as the end is current.
+func hasStart(p *model.Partition, began time.Time) bool {
+	return isCurrent(&p.Start, began) || p.Start.Known() && isCurrent(&p.End, began) && p.Start.V <= p.End.V
+}
+
 func partitionOf(m *model.Cluster, of *model.Partition, began time.Time) Partition {
-	current := func(offset model.Value[int64]) *int64 {
-		if !isCurrent(&offset, began) {
-			return nil
-		}
-		return new(offset.V)
-	}
 	p := Partition{
 		Index: of.Index, Replicas: slices.Clone(of.Replicas.V), InSync: append([]int32{}, of.InSync.V...), Behind: behind(of),
-		Start: current(of.Start), End: current(of.End),
+	}
+	if hasStart(of, began) {
+		p.Start = new(of.Start.V)
+	}
+	if isCurrent(&of.End, began) {
+		p.End = new(of.End.V)
 	}
 	if o := of.Outages.Present(); o != nil {
 		p.RefusesWrites = o.Kind == model.Unwritable

@@ -105,21 +105,27 @@ func perMinute(written []inventory.Point) (all []inventory.Point) {
 	return all
 }
 
-// rate returns the records that some topics got in a second, in the last rounds.
+// rate returns the records that some topics got in a second, in the last rounds. It is a lower bound if that is unknown for some.
 func rate(topics ...*inventory.Topic) (c Cell) {
 	const rounds = 6
-	isKnown := false
+	isKnown, isPartial := false, false
 	for _, t := range topics {
 		if last := len(t.Written) - 1; last > 0 && t.Records != nil {
 			isKnown, c.Number = true, c.Number+growth(t.Written[max(last-rounds, 0)], t.Written[last])
+		} else if !t.Internal { // polls do not follow all internal topics
+			isPartial = true
 		}
 	}
 	switch {
 	case !isKnown:
+		return c.toned(Faint, true)
 	case c.Number > 0 && c.Number < 10:
 		c.Text = fmt.Sprintf("%.2g", c.Number)
 	default:
 		c.Text = prose.Number(int(math.Round(c.Number)))
+	}
+	if isPartial {
+		c.Text = "at least " + c.Text
 	}
 	return c.toned(Faint, c.Number == 0)
 }
