@@ -91,7 +91,7 @@ func about(g *inventory.Group) *Sheet {
 	s.Facts = slices.Concat(s.Facts, epochFacts(g), shareFacts(g))
 	s.HasUnread = slices.ContainsFunc(g.Partitions, func(p inventory.Progress) bool { return p.Next != nil || p.Oldest != nil })
 	if !g.OldSince.IsZero() {
-		s.Alerts = []string{"Old values from " + g.OldSince.Format(time.TimeOnly) + ": the last poll could not check this group."}
+		s.Alerts = []string{"Old values from " + g.OldSince.Format(time.TimeOnly) + ": the last poll could not check all offsets of this group."}
 	}
 	s.Chart = Chart{"Lag", "records", g.History}
 	return s
