@@ -39,12 +39,12 @@ func WorstFirst(all []*Group) []*Group {
 }
 
 // notableWait returns the time lag of a group, or 0 if that only shows how long ago it has committed. Otherwise healthy
-// groups would swap places at each poll.
+// groups would swap places at each poll. It is rounded, so that groups which have stopped together do not either.
 func (g *Group) notableWait() time.Duration {
 	if g.Wait < time.Minute && !g.Status.IsBad() {
 		return 0
 	}
-	return g.Wait
+	return g.Wait.Truncate(10 * time.Second)
 }
 
 func (g *Group) urgency() int {

@@ -175,9 +175,10 @@ func (s *Store) functions() template.FuncMap {
 		return func(name string) template.HTML { return s.named(kind, name, name) }
 	}
 	return template.FuncMap{
-		"count": func(n int64) string { return prose.Number(int(n)) },
-		"size":  row.SizeText,
-		"title": func(word string) string { return strings.ToUpper(word[:1]) + word[1:] },
+		"count":  func(n int64) string { return prose.Number(int(n)) },
+		"number": prose.Number,
+		"size":   row.SizeText,
+		"title":  func(word string) string { return strings.ToUpper(word[:1]) + word[1:] },
 
 		"has": s.has, "link": s.link, "action": s.action, "text": s.linked, "step": s.linkedStep,
 		"headline": s.linkedHeadline,

@@ -185,6 +185,27 @@ func TestSimilarRowsKeepTheirPlaces(t *testing.T) {
 	}
 }
 
+func TestGroupsThatStoppedTogetherKeepTheirPlaces(t *testing.T) {
+	const wait = 13*time.Minute + time.Second
+	for _, jitter := range []time.Duration{-time.Millisecond, time.Millisecond} {
+		all := []*inventory.Group{waiting("a", consumerlag.Stopped, wait+jitter), waiting("b", consumerlag.Stopped, wait)}
+		if first := inventory.WorstFirst(all)[0].Name; first != "a" {
+			t.Errorf("with %v, %s is first", jitter, first)
+		}
+	}
+}
+
+func TestRateWithoutSomeTopicsIsALowerBound(t *testing.T) {
+	written := []inventory.Point{{At: time.Unix(0, 0)}, {At: time.Unix(1, 0), Value: 20}}
+	known := &inventory.Topic{Records: new(int64(20)), Written: written}
+	offline, internal := &inventory.Topic{Written: written}, &inventory.Topic{Internal: true}
+	for want, topics := range map[string][]*inventory.Topic{"40": {known, known, internal}, "at least 20": {known, offline}, "": {offline}} {
+		if got := rate(topics...).Text; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestOverviewBeginsWithTheBusiestTopics(t *testing.T) {
 	writes := func(name string, n int64) *inventory.Topic {
 		written := []inventory.Point{{At: time.Unix(0, 0)}, {At: time.Unix(1, 0), Value: n}}
