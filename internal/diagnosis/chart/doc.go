@@ -4,5 +4,5 @@
 // the step. So its memory does not depend on the length of the traffic, and its time hardly does. Commands without
 // a page have no Recorder.
 //
-// A sample is what the traffic had shown by its time. A [Line] ends where the traffic last confirmed it.
+// A sample is what the traffic, or the last complete poll, had shown by its time. A [Line] ends where the traffic last confirmed it.
 package chart

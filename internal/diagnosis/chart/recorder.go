@@ -36,6 +36,7 @@ type Recorder struct {
 	clients     map[*model.Client]*Client
 	isFull      bool // something was left out
 	isCut       bool // see drop
+	isPolled    bool // see EndPoll
 }
 
 // key is a partition, with a group, a client without a known group, or neither.
@@ -61,6 +62,9 @@ type track struct {
 	cluster int
 	cursor  *model.Cursor // nil without a reader
 	lines   [][]int64     // by stage; only Written without a reader
+
+	polled      *[stages]int64 // the offsets at the end of the last poll; nil before that
+	wasTroubled bool           // see EndPoll
 }
 
 // New returns an empty Recorder.
@@ -148,6 +152,9 @@ func (r *Recorder) drop(n int) {
 
 // discover adds the tracks that are new, as far as there is room.
 func (r *Recorder) discover() {
+	if r.isPolled {
+		return
+	}
 	for i, c := range r.Clusters {
 		if len(r.writes) < maxTracks {
 			for _, p := range c.Partitions() {
@@ -164,16 +171,26 @@ func (r *Recorder) discover() {
 	}
 }
 
-// follow adds the track of a cursor. A client without a known group has a cursor for each connection.
+// hasPoint reports whether a cursor has an offset or a position, and its partition an end.
+func hasPoint(u *model.Cursor) bool {
+	_, hasOffset := u.Offset()
+	return (hasOffset || u.Position.Known()) && u.Partition.End.Known()
+}
+
+// keyOf returns the key of a cursor. A client without a known group has a cursor for each connection, and these share one.
+func keyOf(u *model.Cursor) key {
+	if u.Group == nil {
+		return key{partition: u.Partition, client: u.Client}
+	}
+	return key{partition: u.Partition, group: u.Group}
+}
+
+// follow adds the track of a cursor.
 func (r *Recorder) follow(u *model.Cursor, cluster int) {
-	if _, ok := u.Offset(); !ok && !u.Position.Known() {
+	if !hasPoint(u) {
 		return
 	}
-	k := key{partition: u.Partition, group: u.Group}
-	if u.Group == nil {
-		k.client = u.Client
-	}
-	t := r.track(r.reads, k, cluster, stages)
+	t := r.track(r.reads, keyOf(u), cluster, stages)
 	if t != nil && (t.cursor == nil || u.Position.At.After(t.cursor.Position.At)) {
 		t.cursor = u
 	}
@@ -201,8 +218,16 @@ func (r *Recorder) track(in map[key]*track, k key, cluster, lines int) *track {
 	return t
 }
 
-// offsets returns the present sample.
+// offsets returns the values for the next sample.
 func (t *track) offsets(k key) [stages]int64 {
+	if t.polled != nil {
+		return *t.polled
+	}
+	return t.present(k)
+}
+
+// present returns the offsets in the model.
+func (t *track) present(k key) [stages]int64 {
 	all := [stages]int64{k.partition.End.V, Unknown, Unknown}
 	if t.cursor == nil {
 		return all

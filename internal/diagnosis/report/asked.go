@@ -54,6 +54,7 @@ func (r *Report) Round(x *traffic.Round, s *traffic.Summary) error {
 	} else {
 		r.keepDamage(x)
 	}
+	r.chartRound(x)
 	return nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/diagnosis/chart"
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -38,6 +39,20 @@ func (r *Report) PastChart() *chart.Data {
 		return nil
 	}
 	return r.recorder.Past
+}
+
+// chartRound adds the end of a round to the chart.
+func (r *Report) chartRound(x *traffic.Round) {
+	if r.recorder == nil {
+		return
+	}
+	r.recorder.EndPoll(x.Ended, func() map[string]bool {
+		troubled := map[string]bool{}
+		for f := range finding.Unfolded(r.current().incidents).Incidents.Findings() {
+			troubled[f.Subject.Group] = troubled[f.Subject.Group] || f.Severity > finding.Notice
+		}
+		return troubled
+	})
 }
 
 // record adds an exchange to the Report of its cluster, and to the history.

@@ -71,7 +71,10 @@ func TimelineOf(r *report.Report, focus Focus) *Timeline {
 	for _, c := range limit(t, clients, "client") {
 		t.Clients = append(t.Clients, a.client(c, marks))
 	}
-	if a.IsFull {
+	switch {
+	case a.IsFull && a.Asked:
+		t.Notes = append(t.Notes, "Only some groups have a history here, first those with a problem. The page of each group has its lag.")
+	case a.IsFull:
 		t.Notes = append(t.Notes, "Only the first partitions and clients in the traffic have a history.")
 	}
 	return t

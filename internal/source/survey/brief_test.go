@@ -3,11 +3,15 @@ package survey_test
 import (
 	"encoding/json"
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/diagnosis/chart"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/sink/inventory"
 	"github.com/kscope/kscope/internal/sink/sheet"
@@ -89,4 +93,51 @@ func keysOf(s *sheet.Sheet) string {
 		}
 	}
 	return string(text)
+}
+
+// TestFiguresOfALargeCluster checks the sums of a page, although polls ask for few start offsets, and charts have room for few groups.
+func TestFiguresOfALargeCluster(t *testing.T) {
+	testsize.Computes(t)
+	c, r, now := newLargeCluster(t), report.New(codec, "4.4"), 0
+	s := watching(c.addrs[1].String())
+	s.FetchLimit, r.Window = 0, time.Minute
+	r.KeepChart(0)
+	page := &inventory.Recorder{Report: r, Judges: true}
+	const stopped = "group-9" // its topic has the last name, so it has no chart at first
+	const healthy, faulty, interval = 4, 10, 15
+	err := c.runWith(s, healthy+faulty, func(round int) {
+		now += interval
+		if round < healthy {
+			c.change(func() { c.advance() })
+		} else {
+			c.change(func() { c.advance(stopped) })
+		}
+	}, &clock{Report: r, round: func() int { return now }, now: time.Now().Add(time.Hour)}, page)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	cluster := page.Current()
+	for _, topic := range cluster.Topics {
+		if !topic.Internal && topic.Records == nil {
+			t.Errorf("%s has no number of offsets", topic.Name)
+		}
+	}
+	facts := sheet.Shown(cluster, sheet.Ref{}).Facts
+	rate := facts[slices.IndexFunc(facts, func(f sheet.Fact) bool { return f.Label == "Records/s" })]
+	if want := largeGroups * largePartitions * 50.0 / interval; math.Abs(rate.Number-want) > want/100 || strings.Contains(rate.Text, "at least") {
+		t.Errorf("got %s records a second, want %v", rate.Text, want)
+	}
+
+	charted := lists.IndexBy(r.Chart().Partitions, func(p *chart.Partition) string { return p.Group })
+	if charted[stopped] == nil {
+		t.Errorf("the chart lacks %s, whose status is %v", stopped, cluster.Group(stopped).Status)
+	}
+	for name, parts := range charted {
+		lines := chart.Total(parts).Lines
+		isLevel := slices.Equal(lines[chart.Written].Offsets, lines[chart.Committed].Offsets)
+		if len(parts) != largePartitions || isLevel == (name == stopped) {
+			t.Errorf("%s has %d partitions, with the lines %v", name, len(parts), lines)
+		}
+	}
 }
