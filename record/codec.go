@@ -36,9 +36,13 @@ type Codecs struct {
 	gzipReaders, gzipWriters sync.Pool // of *gzipReader, *gzipEncoder
 	lz4Readers, lz4Writers   sync.Pool // of *lz4Reader, *lz4Encoder
 	zstd                     sync.Once
-	zstdDecoder              *zstd.Decoder
-	zstdEncoder              *zstdEncoder
 	zstdErr                  error
+
+	// These are interfaces, because each package that can reach the types of the library compiles their generic parts again.
+	zstdDecoder interface {
+		DecodeAll(src, dst []byte) ([]byte, error)
+	}
+	zstdEncoder interface{ EncodeAll(src, dst []byte) []byte }
 }
 
 // LimitError reports that uncompressed data exceeds a limit.

@@ -11,6 +11,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/protocol/body"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/schema"
@@ -26,7 +27,7 @@ type Conn struct {
 
 	codec    *message.Codec
 	offer    *client.Offer
-	known    sync.Map // the versions in offer and in the catalog, by the name of the API
+	versions func(api string) schema.Versions // keeps the results of commonVersions
 	clientID string
 	next     int32 // correlation id
 }
@@ -43,7 +44,9 @@ func Dial(ctx context.Context, c *message.Codec, addr string, cfg client.Config)
 		return nil, err
 	}
 	conn.WaitWhileBytesArrive()
-	return &Conn{Conn: conn, codec: c, offer: offer, clientID: cfg.ClientID}, nil
+	dialed := &Conn{Conn: conn, codec: c, offer: offer, clientID: cfg.ClientID}
+	dialed.versions = lazy.ByKey(dialed.commonVersions)
+	return dialed, nil
 }
 
 // Version returns the newest version of an API that the caller can use and the node offers, or -1.
@@ -55,18 +58,13 @@ func (c *Conn) Version(name string, usable schema.Versions) int16 {
 	return both.Hi
 }
 
-// versions returns the versions of an API that the node offers and the catalog has.
-func (c *Conn) versions(name string) schema.Versions {
-	if v, ok := c.known.Load(name); ok {
-		both, _ := v.(schema.Versions)
-		return both
+// commonVersions returns the versions of an API that the node offers and the catalog has.
+func (c *Conn) commonVersions(name string) schema.Versions {
+	api, err := c.codec.Catalog.APIByName(name, "")
+	if err != nil {
+		return schema.None
 	}
-	both := schema.None
-	if api, err := c.codec.Catalog.APIByName(name, ""); err == nil {
-		both = c.offer.Of(api.Key).Intersect(api.Request.Versions())
-	}
-	c.known.Store(name, both)
-	return both
+	return c.offer.Of(api.Key).Intersect(api.Request.Versions())
 }
 
 // Request is a request with fields as package body takes them.

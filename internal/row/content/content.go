@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/secret/connectconfig"
 	"github.com/kscope/kscope/internal/text/needle"
 	"github.com/kscope/kscope/internal/value"
@@ -56,7 +56,7 @@ type Decoder struct {
 	reveal   bool
 	isSecret func(name string, value []byte) bool // for the settings of connectors
 
-	withMessagePack *sync.Map // has each topicPart with a record in that format
+	withMessagePack func(topicPart) *atomic.Bool // whether a record has had that format
 	schemas         *connect.Schemas
 	needle          *atomic.Pointer[needle.Needle] // of the last Sieve; copies of the Decoder share it
 }
@@ -69,7 +69,7 @@ func NewDecoder(c *message.Codec, values *value.Decoder, reveal bool) *Decoder {
 	}
 	d := &Decoder{values: values, bare: bare, nester: nested.New(c, nested.Options{}), reveal: reveal, isSecret: c.Catalog.IsSecretOfConnector}
 	d.schemas = &connect.Schemas{}
-	d.withMessagePack = &sync.Map{}
+	d.withMessagePack = lazy.ByKey(func(topicPart) *atomic.Bool { return new(atomic.Bool) })
 	d.needle = new(atomic.Pointer[needle.Needle])
 	d.metadata, _ = d.nester.Topic(catalog.MetadataTopic)
 	return d

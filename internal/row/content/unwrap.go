@@ -57,14 +57,14 @@ func (d *Decoder) messagePack(in topicPart, f *Field) []byte {
 		return nil
 	}
 	text, isSure := msgpack.JSON(f.Bytes)
-	if _, isUsual := d.withMessagePack.Load(in); text == nil || isNamed || isUsual {
+	if text == nil || isNamed || d.withMessagePack(in).Load() {
 		return text
 	}
 	if !isSure || len(f.Bytes) < shortestSure && format.Guess(f.Bytes) != "" {
 		return nil
 	}
 	if in.topic != "" {
-		d.withMessagePack.Store(in, true)
+		d.withMessagePack(in).Store(true)
 	}
 	return text
 }

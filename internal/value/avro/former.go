@@ -38,10 +38,8 @@ func (s *Schema) Leaves(n *walk.Node, names map[string]string, former Types) (al
 
 // meaning returns the type of a scalar, or what Kafka Connect calls a number without a logical type.
 func (s *slot) meaning() string {
-	if s.node != nil && s.typ == s.tag {
-		if unit, ok := s.node.Props[unitProperty].(string); ok {
-			return unit
-		}
+	if s.declared.unit != "" && s.typ == s.tag {
+		return s.declared.unit
 	}
 	return s.typ
 }
@@ -55,7 +53,7 @@ func (s *Schema) Convert(dst []byte, n *walk.Node, names map[string]string, form
 	return dst, e.choices, err
 }
 
-func (s *slot) hasName() bool { return s.kind == record || s.node != nil && isNamed(s.node) }
+func (s *slot) hasName() bool { return s.kind == record || s.declared.isNamed }
 
 // succeeds reports whether a type has a former name. As in Avro's resolution of schemas, the namespace can differ.
 func (s *slot) succeeds(name string) bool {

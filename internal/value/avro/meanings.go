@@ -57,11 +57,11 @@ func (f *meaningFinder) find(s *slot, steps []string) {
 
 // meanings returns the meaning of a scalar, or none.
 func (s *slot) meanings() []walk.Meaning {
-	unit, _ := s.node.Props[unitProperty].(string)
+	unit := s.declared.unit
 	switch s.typ {
 	case "enum":
 		m := walk.Meaning{Kind: walk.Enum}
-		for number, name := range s.node.Symbols {
+		for number, name := range s.declared.symbols {
 			m.Symbols = append(m.Symbols, walk.Symbol{Name: name, Number: number})
 		}
 		return []walk.Meaning{m}

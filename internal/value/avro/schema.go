@@ -61,9 +61,24 @@ type slot struct {
 	size     int // bytes of a sized value, or symbols of an enum
 	most     int // limit of the bytes of a decimal, or 0
 	inner    *[]slot
-	tag      string              // name of the type in the JSON of the specification
-	node     *library.SchemaNode // of a scalar
-	fallback string              // JSON of the default of a field, or ""
+	tag      string      // name of the type in the JSON of the specification
+	declared declaration // of a scalar
+	fallback string      // JSON of the default of a field, or ""
+}
+
+// declaration is what a schema says about a scalar. It is no node of the library, because each package that can reach
+// those compiles their generic parts again.
+type declaration struct {
+	typ, logicalType string
+	isNamed          bool
+	unit             string // the name that Kafka Connect has for its meaning
+	symbols          []string
+	precision, scale int
+}
+
+func declarationOf(n *library.SchemaNode) declaration {
+	unit, _ := n.Props[unitProperty].(string)
+	return declaration{typ: n.Type, logicalType: n.LogicalType, isNamed: isNamed(n), unit: unit, symbols: n.Symbols, precision: n.Precision, scale: n.Scale}
 }
 
 // Parse parses a schema. It can use the named types of the references, each of which can use
@@ -95,7 +110,7 @@ func Parse(text string, references ...string) (*Schema, error) {
 	if s.root.kind == binaryData {
 		unsized := *s
 		unsized.root.kind, unsized.root.size = sized, toEnd
-		unsized.root.op = walk.AddLeaf(s.layout, walk.Place{Name: "value"}, bytesOf(s.root.node).Scalar)
+		unsized.root.op = walk.AddLeaf(s.layout, walk.Place{Name: "value"}, bytesOf(c.resolve(root, "")).Scalar)
 		s.Unsized = &unsized
 	}
 	if len(s.layout.Ops) > maxOps {
@@ -202,7 +217,7 @@ func (c *compiler) slot(n *library.SchemaNode, namespace string, p walk.Place, b
 			v.Scalar, p.About = v.After(afterVarint), strings.TrimPrefix(p.About+"; "+branch, "; ")
 		}
 		op := walk.AddLeaf(c.layout, p, v.Scalar)
-		return slot{name: p.Name, typ: v.Type, tag: tag, kind: v.kind, size: v.size, most: v.most, node: n, op: op}
+		return slot{name: p.Name, typ: v.Type, tag: tag, kind: v.kind, size: v.size, most: v.most, declared: declarationOf(n), op: op}
 	}
 	s := slot{name: p.Name, typ: c.shortName(n, namespace), tag: tag, inner: new([]slot)}
 	if n.Type == "union" {

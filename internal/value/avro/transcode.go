@@ -20,7 +20,7 @@ func (s *slot) transcode(dst []byte, n *walk.Node) ([]byte, error) {
 		return s.appendFields(dst, n, (*slot).transcode)
 	case s.kind == array && kind == "array", s.kind == mapping && kind == "object":
 		return s.appendItems(dst, n, (*slot).transcode)
-	case s.kind == binaryData, s.kind == sized && s.node.Type == "fixed":
+	case s.kind == binaryData, s.kind == sized && s.declared.typ == "fixed":
 		return s.transcodeBytes(dst, n)
 	}
 	return new(encoder).contents(s, dst, n)

@@ -146,18 +146,18 @@ func (s *slot) hasPlainDefault() bool {
 
 // expected describes the JSON of the slot.
 func (s *slot) expected() string {
-	if s.kind == text && s.node.LogicalType == "uuid" {
+	if s.kind == text && s.declared.logicalType == "uuid" {
 		return "a UUID"
 	}
 	switch s.typ {
 	case "enum":
-		return "one of " + prose.Cut(strings.Join(s.node.Symbols, ", "), 200)
+		return "one of " + prose.Cut(strings.Join(s.declared.symbols, ", "), 200)
 	case "bytes":
 		return "bytes in base64"
 	case "fixed":
 		return prose.Count(s.size, "byte") + " in base64"
 	case "decimal":
-		return fmt.Sprintf("a decimal with at most %d digits, %d after the point", s.node.Precision, s.node.Scale)
+		return fmt.Sprintf("a decimal with at most %d digits, %d after the point", s.declared.precision, s.declared.scale)
 	}
 	return s.typ
 }
@@ -216,11 +216,11 @@ func (s *slot) encode(n *walk.Node) (b []byte, ok bool) {
 		return binary.AppendVarint(nil, v), ok && (s.kind == long || v == int64(int32(v)))
 	case enum:
 		name, ok := n.Str()
-		i := slices.Index(s.node.Symbols, name)
+		i := slices.Index(s.declared.symbols, name)
 		return binary.AppendVarint(nil, int64(i)), ok && i >= 0
 	case text:
 		contents, ok := n.Str()
-		return withLength([]byte(contents)), ok && (s.node.LogicalType != "uuid" || uuidSyntax().MatchString(contents))
+		return withLength([]byte(contents)), ok && (s.declared.logicalType != "uuid" || uuidSyntax().MatchString(contents))
 	case binaryData:
 		b, ok = s.contents(n)
 		return withLength(b), ok
@@ -262,11 +262,11 @@ func (s *slot) decimal(n *walk.Node) ([]byte, bool) {
 	switch {
 	case ok && s.typ == "big-decimal":
 		return binary.AppendVarint(withLength(walk.Complement(x, 0)), int64(scale)), true
-	case !ok || scale > s.node.Scale || s.node.Scale-scale > walk.MaxDecimal:
+	case !ok || scale > s.declared.scale || s.declared.scale-scale > walk.MaxDecimal:
 		return nil, false
 	}
-	x.Mul(x, new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(s.node.Scale-scale)), nil))
-	return walk.Complement(x, max(s.size, 0)), walk.Digits(x) <= s.node.Precision
+	x.Mul(x, new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(s.declared.scale-scale)), nil))
+	return walk.Complement(x, max(s.size, 0)), walk.Digits(x) <= s.declared.precision
 }
 
 // number returns an int or a long. A time can also be text, unless that is more precise than its unit.
