@@ -51,9 +51,6 @@ type mirror struct {
 func newBatcher(f *Feed) *batcher {
 	r := &batcher{feed: f, last: make(chan struct{}), done: make(chan *batch, batches), calls: make(chan func()), links: map[*capture.Conn]*link{}}
 	close(r.last)
-	for range batches {
-		r.spare = append(r.spare, newBatch(f))
-	}
 	r.next()
 	return r
 }
@@ -193,8 +190,12 @@ func growStack() {
 
 // next takes the batch that was handled last, probably by this processor.
 func (r *batcher) next() {
-	for len(r.spare) == 0 || len(r.done) > 0 {
+	for r.away == batches || len(r.done) > 0 {
 		r.receive()
+	}
+	if len(r.spare) == 0 {
+		r.current = newBatch(r.feed)
+		return
 	}
 	last := len(r.spare) - 1
 	r.current, r.spare = r.spare[last], r.spare[:last]
