@@ -9,24 +9,16 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
-	"github.com/kscope/kscope/internal/file/textfile"
 )
 
-// explainer returns Explain with one index for all calls.
-func explainer() func(string) *Report {
-	empty := *New(catalog.Builtin(), cause.New())
-	return func(text string) *Report {
-		l := empty
-		l.tallies, l.unknown = map[key]*tally{}, map[uint64]*unknown{}
-		_ = l.Read("", textfile.NewPlainReader(strings.NewReader(text)))
-		return l.Report()
-	}
-}
+// explainer returns Explain with one index for all tests.
+var explainer = sync.OnceValue(func() func(string) *Report { return New(catalog.Builtin(), cause.New()).Explain })
 
 // ids returns the causes of a report, with a question mark after those with a doubt. It leaves out guesses.
 func ids(r *Report) string {
