@@ -49,7 +49,7 @@ func TestReleasedScripts(t *testing.T) {
 	turn := 0
 	releases(t, func(t *testing.T, dir string) {
 		turn++
-		if !testsize.Takes(turn, 3) {
+		if !testsize.Takes(turn, 7) {
 			t.Skip("make released runs it")
 		}
 		p := scriptParams(t)

@@ -163,7 +163,7 @@ func TestReleasedFiles(t *testing.T) {
 			samples, _ := filepath.Glob(filepath.Join(dir, f.samples))
 			for _, sample := range samples {
 				turn++
-				if !testsize.Takes(turn, 5) {
+				if !testsize.Takes(turn, 15) {
 					continue
 				}
 				script := fmt.Sprintf("env 'FILE=%s'\n%s", sample, f.expand(root))

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/fault"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 	"github.com/kscope/kscope/message"
 )
 
@@ -149,7 +150,7 @@ func waiting() (ids []string) {
 // TestHostile runs all checks against a node that flips bits in its responses. Their
 // results do not matter, but they must end.
 func TestHostile(t *testing.T) {
-	for seed := range uint64(3) {
+	for seed := range testsize.Of[uint64](1, 3) {
 		rule := fault.Rule{Every: 3, Flip: 7, Seed: seed, Answer: "node"}
 		all := against(t, Options{Level: May, Write: true, Skip: waiting(), Timeout: 300 * time.Millisecond, Parallel: 32}, rule)
 		if len(all) != len(Checks())-len(waiting()) {

@@ -72,7 +72,7 @@ func (w *world) compareIntervals(f *sim.Flow, watch sim.Watch) []*alarm {
 // For faults that outlast a few polls, intervals of 2, 15 and 60 s give the same incidents with the same severities, only later.
 func TestLawInterval(t *testing.T) {
 	lab := newLab(t)
-	for i := range cmp.Or(*seeds, testsize.Of[uint64](2, 4)) {
+	for i := range cmp.Or(*seeds, testsize.Of[uint64](1, 4)) {
 		w := &world{T: t, lab: lab, seed: *firstSeed + i, flows: map[uint64]*sim.Flow{}}
 		run := func(name string, check func()) {
 			t.Run(fmt.Sprintf("%d/%s", w.seed, name), func(t *testing.T) {

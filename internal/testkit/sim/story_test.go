@@ -18,7 +18,7 @@ import (
 // toldStories are shared by the laws, because telling them takes seconds.
 var toldStories = sync.OnceValues(func() (all sim.Stories, err error) {
 	for i := range cmp.Or(*seeds, testsize.Of[uint64](1, 3)) {
-		some, err := sim.TellStories(*firstSeed+i, 100)
+		some, err := sim.TellStories(*firstSeed+i, testsize.Of(25, 100))
 		if err != nil {
 			return nil, err
 		}
@@ -82,7 +82,7 @@ func TestRareStories(t *testing.T) {
 		"partitions excuse no other one": {steps{120: sim.Hang, 296: sim.Crash, 453: sim.Start, 572: sim.Crash}, 780},
 		"an absence excuses no hang":     {steps{180: sim.Stop, 480: sim.Start, 540: sim.Hang}, 660},
 	} {
-		for kind := range uint64(4) {
+		for kind := range testsize.Of[uint64](1, 4) {
 			p := sim.DrawStory(1, kind)
 			p.Steps, p.Length = nil, time.Duration(c.length)*time.Second
 			for _, at := range slices.Sorted(maps.Keys(c.steps)) {

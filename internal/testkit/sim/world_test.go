@@ -70,7 +70,7 @@ func (w *world) draw(n int, holds func(*sim.Flow) bool) []*sim.Flow {
 
 // drawOf is like draw, but only runs the plans that fit, which saves time.
 func (w *world) drawOf(n int, fits func(*sim.Plan) bool, holds func(*sim.Flow) bool) (all []*sim.Flow) {
-	n = testsize.Of((n+1)/2, n)
+	n = testsize.Of((n+3)/4, n)
 	for number := uint64(0); len(all) < n; number++ {
 		plan := sim.Draw(w.seed, number, lawLength)
 		if !fits(&plan) {
@@ -104,7 +104,7 @@ func (w *world) watch(flows []*sim.Flow, watch sim.Watch, look func(time.Duratio
 
 // The limits are what this small sample gets, with a margin. They detect a large regression; make simulate measures the rates.
 func TestRates(t *testing.T) {
-	trial := sim.Trial{Seed: 2, Flows: testsize.Of(50, 200), Length: lawLength, Interval: time.Minute, Sources: []sim.Source{sim.Watched, sim.Checked}}
+	trial := sim.Trial{Seed: 2, Flows: testsize.Of(25, 200), Length: lawLength, Interval: time.Minute, Sources: []sim.Source{sim.Watched, sim.Checked}}
 	score, err := trial.Run(newLab(t))
 	if err != nil {
 		t.Fatal(err)
