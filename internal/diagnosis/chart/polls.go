@@ -9,8 +9,8 @@ import (
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
 
-// EndPoll takes the offsets of a poll of the only cluster. From then on, samples have those of the last complete poll, because within a
-// poll the commits are newer than the ends. If not all cursors have room, it calls troubled for the names of the groups that get it first.
+// EndPoll takes the offsets of a poll of the only cluster. From then on, samples have the offsets of the last complete poll, because
+// within a poll the commits are newer than the ends. If not all cursors have room, troubled names the groups that get it first.
 func (r *Recorder) EndPoll(at time.Time, troubled func() map[string]bool) {
 	r.Advance(at)
 	r.isPolled = true

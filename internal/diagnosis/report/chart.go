@@ -1,10 +1,13 @@
 package report
 
 import (
+	"slices"
 	"time"
 
+	"github.com/kscope/kscope/internal/base/lists"
 	"github.com/kscope/kscope/internal/diagnosis/chart"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
+	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
 
@@ -28,6 +31,16 @@ func (r *Report) Chart() *chart.Data {
 		return r.history.lines.Then(r.recorder.Data(nil))
 	}
 	return r.recorder.Data(r.router.IDs)
+}
+
+// PartitionsReadWith returns in how many partitions of its topic the group of a chart has offsets. A full chart lacks some.
+func (r *Report) PartitionsReadWith(p *chart.Partition) int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	part := r.parts[max(slices.Index(r.router.IDs, p.Cluster), 0)]
+	return len(lists.Find(model.CursorsByReading.In(part.cluster), func(same []*model.Cursor) bool {
+		return same[0].Group != nil && same[0].Group.Name == p.Group && same[0].Partition.Topic == p.Topic
+	}))
 }
 
 // PastChart returns the partitions in the last history in the background, which has the onsets of incidents that are older

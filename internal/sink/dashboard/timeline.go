@@ -63,7 +63,11 @@ func TimelineOf(r *report.Report, focus Focus) *Timeline {
 	partitions := a.partitions(focus)
 	clients := a.clients(focus, partitions)
 	for _, parts := range limit(t, flowsIn(partitions), "group") {
-		t.Groups = append(t.Groups, a.flow(parts, marks))
+		picture := a.flow(parts, marks)
+		if a.IsFull {
+			picture.Title += withoutOthers(r.PartitionsReadWith(parts[0]) - len(parts))
+		}
+		t.Groups = append(t.Groups, picture)
 	}
 	for _, p := range limit(t, partitions, "partition") {
 		t.Partitions = append(t.Partitions, a.partition(p, marks))
@@ -78,6 +82,14 @@ func TimelineOf(r *report.Report, focus Focus) *Timeline {
 		t.Notes = append(t.Notes, "Only the first partitions and clients in the traffic have a history.")
 	}
 	return t
+}
+
+// withoutOthers returns the end of the title of a sum that lacks some partitions, or "" if it has all.
+func withoutOthers(lacking int) string {
+	if lacking <= 0 {
+		return ""
+	}
+	return ", without " + prose.Count(lacking, "other partition")
 }
 
 // flowsIn returns the partitions of each group and topic that has several, in the order of the first ones.

@@ -116,3 +116,26 @@ func TestEventsOfSeveralDaysHaveDates(t *testing.T) {
 		}
 	}
 }
+
+func TestSumOfAGroupSaysWhatItLacks(t *testing.T) {
+	for last, want := range map[int]string{
+		999:  `1,000 partitions of orders, read by group "billing"`,
+		1099: `1,000 partitions of orders, read by group "billing", without 100 other partitions`,
+	} {
+		r := report.New(codec, "4.4")
+		r.KeepChart(0)
+		scene.Record(t, codec, strings.ReplaceAll(`
+			app join billing assigned=orders/ALL
+			app fetch orders/ALL n=10
+			app commit orders/ALL=5
+			wait 5s
+			app commit orders/ALL=8`, "ALL", fmt.Sprint("0-", last))).Run(t, codec, r)
+		groups := dashboard.TimelineOf(r, dashboard.Focus{}).Groups
+		if len(groups) != 1 {
+			t.Fatalf("got %d pictures of groups", len(groups))
+		}
+		if groups[0].Title != want {
+			t.Errorf("got %q, want %q", groups[0].Title, want)
+		}
+	}
+}

@@ -141,3 +141,28 @@ func TestFiguresOfALargeCluster(t *testing.T) {
 		}
 	}
 }
+
+// TestOfflinePartitionDoesNotLowerTheChartOfItsGroup has a commit beyond the last end that a poll has seen.
+func TestOfflinePartitionDoesNotLowerTheChartOfItsGroup(t *testing.T) {
+	const lag, rounds = 20, 4
+	c, r, now := newCluster(t, ""), report.New(codec, "4.4"), 0
+	offline, behind, offsets := c.topics["orders"][0], c.topics["orders"][1], c.groups["billing"].offsets
+	c.change(func() { offsets[0], offsets[1] = offline.end, behind.end-lag })
+	s := watching(c.addrs[1].String())
+	s.FetchLimit = 0
+	r.KeepChart(0)
+	err := c.runWith(s, rounds, func(int) {
+		now += 15
+		c.change(func() {
+			offline.leader = -1
+			offsets[0] = offline.end + 5
+		})
+	}, &clock{Report: r, round: func() int { return now }, now: time.Now().Add(time.Hour)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	parts := lists.Where(r.Chart().Partitions, func(p *chart.Partition) bool { return p.Group == "billing" })
+	if got := chart.Total(parts).Lag(); len(parts) != 2 || got != lag {
+		t.Errorf("%d partitions have a lag of %d, want %d", len(parts), got, lag)
+	}
+}
