@@ -40,7 +40,7 @@
 #   make form         check the format, and run go vet
 #   make checks       compare the Go API with the releases, vet for macOS and Windows, and lint new files; CHECKS=tsc selects some
 #   make released     read the stored files of all releases with all commands
-#   make stories      run the tests of simulated groups with all their seeds and stories
+#   make stories      run the tests with simulated groups, clusters and faulty brokers, with all their seeds and cases
 #   make archive      build the playground and an archive without the profile, and use their contents
 #   make race         run the tests of the code for connections under the race detector; needs a C compiler
 #   make interop      run the further tests with real Kafka clusters, clients and browsers
@@ -127,7 +127,7 @@ released:
 
 .PHONY: stories
 stories:
-	@$(STRICT) KSCOPE_ALL=1 go $(TEST) ./internal/testkit/sim | $(REPORT)
+	@$(STRICT) KSCOPE_ALL=1 go $(TEST) ./internal/testkit/sim ./internal/source/survey ./internal/node/conform | $(REPORT)
 
 .PHONY: archive
 archive:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/fault"
 	"github.com/kscope/kscope/internal/node/conform/conversation"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // timers has the checks that wait for seconds, and those that have nothing to do with conversations.
@@ -35,7 +36,7 @@ func failures(all map[string]Result) (ids []string) {
 
 // TestOneDefect gives a broker one defect. It fails one check, and the others find a version that works.
 func TestOneDefect(t *testing.T) {
-	for _, c := range []struct {
+	for i, c := range []struct {
 		rules, only, fails, words string
 		skips                     string // a check that no version is left for
 	}{
@@ -60,6 +61,9 @@ func TestOneDefect(t *testing.T) {
 			"produce.producer-id", "InitProducerId 0-5", "transactions.commit"},
 		{`{"api":"CreateTopics","versions":"7","disconnect":"before"}`, "admin", "admin.create", "CreateTopics 7: ", ""},
 	} {
+		if !testsize.Takes(i, 6) {
+			continue
+		}
 		t.Run(c.fails, func(t *testing.T) {
 			t.Parallel()
 			only := append(strings.Fields(c.only), "admin.create", "offsets.latest", "fetch.at-end")

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/node/conform/conversation"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // outcomeOf returns the level of a failure, or else what a report calls the result.
@@ -25,7 +26,7 @@ func outcomeOf(r Result) string {
 func TestHarm(t *testing.T) {
 	const repeated = `"api":"Produce","versions":"9","nth":3,`
 	const code = `"set":{"responses[*].partitionResponses[*].errorCode":`
-	for _, c := range []struct{ id, rule, want string }{
+	for i, c := range []struct{ id, rule, want string }{
 		{"produce.duplicate", repeated + `"error":"DUPLICATE_SEQUENCE_NUMBER"`, "differs"},
 		{"produce.duplicate", repeated + `"set":{"responses[*].partitionResponses[*].baseOffset":-1}`, "differs"},
 		{"produce.duplicate", repeated + `"error":"OUT_OF_ORDER_SEQUENCE_NUMBER"`, "must"},
@@ -52,6 +53,9 @@ func TestHarm(t *testing.T) {
 			`{"api":"Metadata","versions":"7+","set":{"topics[*].partitions[*].leaderEpoch":3}`, "ok"},
 		{"fetch.round-trip", `"api":"Fetch","nth":1,"body":{"throttleTimeMs":1}`, "ok"},
 	} {
+		if !testsize.Takes(i, 3) {
+			continue
+		}
 		for level, want := range map[Level]string{Should: c.want, May: strings.Replace(c.want, "differs", "may", 1)} {
 			o := Options{Only: []string{c.id}, Level: level, Write: true, Timeout: time.Minute}
 			r := against(t, o, rules(t, "{"+c.rule+"}")...)[c.id]

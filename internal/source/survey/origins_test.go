@@ -10,6 +10,7 @@ import (
 
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/source/survey"
+	"github.com/kscope/kscope/internal/testkit/testsize"
 )
 
 // movedGroup plays a group of a kind that is away between two seconds. A tool sets its offset at the seconds in a map.
@@ -51,7 +52,7 @@ func rulesAboutBilling(r *report.Report) string {
 func TestSetOffsetIsNoProgress(t *testing.T) {
 	const never = 9999
 	const skips = "no-members records-skipped"
-	for _, c := range []struct {
+	for i, c := range []struct {
 		name       string
 		returns    int
 		sets       map[int]int
@@ -66,9 +67,12 @@ func TestSetOffsetIsNoProgress(t *testing.T) {
 		{"back, and further forward", never, map[int]int{3480: 3395, 3560: 3403}, skips, "skipped 3 offsets"},
 		{"back", never, map[int]int{3595: 3395}, "commit-back no-members", "a lag of 205"},
 	} {
-		for _, kind := range []string{"classic", "consumer", "share"} {
+		for k, kind := range []string{"classic", "consumer", "share"} {
 			if c.returns != never && kind != "classic" {
 				continue // the story describes a member with another id than its records have
+			}
+			if c.returns == never && !testsize.Takes(i+k, 3) { // the quick size has one kind for each case
+				continue
 			}
 			t.Run(c.name+"/"+kind, func(t *testing.T) {
 				s := movedGroup(t, kind, 3400, c.returns, c.sets)

@@ -196,9 +196,10 @@ func TestFirstRecordsOfLargeBacklogs(t *testing.T) {
 
 // TestMemoryOfLongWatch has groups that keep up, fall behind, and stop. Each round is a minute after the last one.
 func TestMemoryOfLongWatch(t *testing.T) {
-	testsize.Computes(t)
-	const settled, noise = 400, 48 << 10
-	rounds := testsize.Of(500, 1000)
+	if !testsize.All() {
+		t.Skip("make stories runs it") // no shorter watch has a level heap
+	}
+	const settled, rounds, noise = 400, 1000, 48 << 10
 	c, r, now := newCluster(t, ""), report.New(codec, "4.4"), 0
 	c.change(func() {
 		for _, name := range []string{"slow", "stopped"} {
