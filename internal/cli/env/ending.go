@@ -26,6 +26,14 @@ func UntilEnd(ctx context.Context) (context.Context, context.CancelFunc) {
 	return ctx, stop
 }
 
+// OutliveLateInterrupt keeps an interrupt from ending the program for the time Grace. Ctrl-C reaches all programs
+// of a pipe, and a busy machine can deliver the end of the pipe before the signal.
+func OutliveLateInterrupt() {
+	late := make(chan os.Signal, 1)
+	signal.Notify(late, os.Interrupt)
+	time.AfterFunc(Grace, func() { signal.Stop(late) })
+}
+
 // OutliveOutput lets a command continue when its standard output is closed, because it also writes
 // files. Further text is discarded.
 func (a *Env) OutliveOutput() {

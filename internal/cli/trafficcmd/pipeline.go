@@ -178,6 +178,9 @@ func (p *Pipeline) Read(ctx context.Context) (*traffic.Summary, error) {
 		p.app.AbandonOutput(ctx)
 	}
 	s, err := p.pass(ctx)
+	if p.Source.Info().Live && ctx.Err() == nil {
+		env.OutliveLateInterrupt()
+	}
 	for _, f := range p.After {
 		f()
 	}
