@@ -11,8 +11,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
-	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/protocol/facts"
 )
 
@@ -37,16 +37,15 @@ type sign struct {
 // Catalog has the causes and the settings of libraries. It is safe for concurrent use.
 type Catalog struct {
 	data     func() *tables
-	symptoms func() []Symptom
+	once     sync.Once
+	symptoms []Symptom
 }
 
-var (
-	builtinTables   = lazy.Value(func() *tables { return must(parse(files)) })
-	builtinSymptoms = lazy.Value(func() []Symptom { return must(builtinTables().parseSymptoms(files)) })
-)
-
-// New returns the built-in catalog. A process parses its files once, on first use.
-func New() *Catalog { return &Catalog{data: builtinTables, symptoms: builtinSymptoms} }
+// New returns the built-in catalog, which parses its files on first use. Keep it for
+// further lookups.
+func New() *Catalog {
+	return &Catalog{data: sync.OnceValue(func() *tables { return must(parse(files)) })}
+}
 
 func must[T any](v T, err error) T {
 	if err != nil {

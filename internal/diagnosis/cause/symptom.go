@@ -125,7 +125,10 @@ func compare(left, relation, right string) bool {
 }
 
 // Symptoms returns how causes show in logs. Of two with the same rank, the earlier one applies.
-func (c *Catalog) Symptoms() []Symptom { return slices.Clone(c.symptoms()) }
+func (c *Catalog) Symptoms() []Symptom {
+	c.once.Do(func() { c.symptoms = must(c.data().parseSymptoms(files)) })
+	return slices.Clone(c.symptoms)
+}
 
 // Phrase is a part of a line with wildcards, as the documentation of the package describes.
 type Phrase string
