@@ -66,8 +66,8 @@ type slot struct {
 	fallback string      // JSON of the default of a field, or ""
 }
 
-// declaration is what a schema says about a scalar. It is no node of the library, because each package that can reach
-// those compiles their generic parts again.
+// declaration is what a schema says about a scalar. It copies fields of a library.SchemaNode, because each package
+// that can reach that type compiles its generic parts again.
 type declaration struct {
 	typ, logicalType string
 	isNamed          bool
