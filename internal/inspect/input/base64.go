@@ -11,9 +11,6 @@ func matchesBase64(text []byte) bool {
 	body, _ := unwrap(text)
 	n := len(bytes.TrimRight(body, "="))
 	pad := len(body) - n
-	if intendedAsHex(body[:n], pad) {
-		return false
-	}
 	width, line, chars := 0, 0, 0
 	for i := 0; i < n; i++ {
 		switch c := body[i]; {
@@ -39,7 +36,7 @@ func matchesBase64(text []byte) bool {
 	if width > 0 && line > width || chars%4 == 1 || pad > 0 && (chars+pad)%4 != 0 {
 		return false
 	}
-	return chars > 0 && pad <= 2 && (pad > 0 || chars >= 4 && !isWord(body))
+	return chars > 0 && pad <= 2 && (pad > 0 || chars >= 4 && !isWord(body)) && !intendedAsHex(body[:n], pad)
 }
 
 // isWord reports whether body has only letters and no adjacent capitals, as in the

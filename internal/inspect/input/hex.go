@@ -30,16 +30,15 @@ func matchesHex(text []byte) bool {
 // of its characters are hex digits.
 func nearlyHex(text []byte) bool {
 	body, _ := unwrap(text)
-	hex, all := 0, 0
-	for _, c := range body {
-		if isHex(c) {
+	hex, other := 0, 0
+	for i := 0; i < len(body) && 4*other <= len(body); i++ { // then the rest cannot make up for them
+		if isHex(body[i]) {
 			hex++
-		}
-		if !isHexSeparator(c) {
-			all++
+		} else if !isHexSeparator(body[i]) {
+			other++
 		}
 	}
-	return hex >= 4 && hex*4 >= all*3
+	return hex >= 4 && hex >= 3*other
 }
 
 func parseHex(text []byte) (reading, error) {
