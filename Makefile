@@ -62,9 +62,9 @@ TOOLS := gcc:build-essential javac:openjdk-25-jdk-headless mvn:maven tshark:tsha
 
 # Compiling takes most of the time. For these packages, inlining is half of it, and saves the tests less than that.
 # It also saves allocations, so the packages whose allocations TestGrowth measures keep it.
-LARGE := $(addprefix github.com/kscope/kscope/,cmd view explain mock proxy segment client/javaconf) go net golang.org/x/image go.yaml.in
+LARGE := $(addprefix github.com/kscope/kscope/,cmd view explain mock proxy segment client/javaconf) go net golang.org/x/image google.golang.org go.yaml.in
 LARGE += $(addprefix github.com/kscope/kscope/internal/,cli cluster/kraft dev diagnosis inspect records site survey testers/demo testers/drill traffic ui value)
-LARGE += $(addprefix github.com/,expr-lang modelcontextprotocol parquet-go spf13 twmb)
+LARGE += $(addprefix github.com/,expr-lang modelcontextprotocol parquet-go prometheus spf13 twmb)
 # The tests spend so little time in these packages that no optimization pays.
 IDLE := $(addprefix github.com/,andybalholm aws bufbuild jcmturner twmb/franz-go)
 IDLE += $(addprefix github.com/kscope/kscope/internal/,cli dev/cmd ui testers/demo testers/drill)
