@@ -82,7 +82,7 @@ func TestLawUsed(t *testing.T) {
 	for name, cmd := range everyCommand() {
 		t.Run(name, func(t *testing.T) {
 			words := strings.Fields(name)
-			checkRepeatedFlags(t, name, cmd)
+			checkRepeatedFlags(t, name)
 			if errorOf(t, append(words, strings.Fields("a/1 a/2 a/3 a/4 a/5")...)...) == "" {
 				t.Error("it takes any arguments")
 			}
@@ -107,7 +107,8 @@ func TestLawUsed(t *testing.T) {
 }
 
 // checkRepeatedFlags checks that each flag of a command keeps both of two values, or that the second one is refused.
-func checkRepeatedFlags(t *testing.T, name string, cmd *cobra.Command) {
+func checkRepeatedFlags(t *testing.T, name string) {
+	cmd := everyCommand()[name]
 	cmd.InheritedFlags() // adds them to the flags
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		if strings.Contains(f.Usage, "no effect") {
@@ -117,9 +118,12 @@ func checkRepeatedFlags(t *testing.T, name string, cmd *cobra.Command) {
 			return
 		}
 		first, second := settingsOf(f)
-		cmd := everyCommand()[name]
+		if f.Changed { // by another name for it
+			f = everyCommand()[name].Flag(f.Name)
+		}
+		cmd := &cobra.Command{Use: cmd.Use} // without the errors of the flags before
+		cmd.Flags().AddFlag(f)
 		check(t, cmd.ParseFlags([]string{first}))
-		f = cmd.Flag(f.Name)
 		alone := f.Value.String()
 		check(t, cmd.ParseFlags([]string{second}))
 		hasBoth := strings.Contains(f.Value.String(), strings.Trim(alone, "[]")+",")

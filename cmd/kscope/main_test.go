@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/hex"
 	"errors"
+	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -38,7 +39,21 @@ func TestMain(m *testing.M) { testscript.Main(m, map[string]func(){"kscope": mai
 // $REAL is a directory with log files of real brokers, $CAPTURES one with captures of
 // real connections, and $CHECKS one with saved checks of real groups. The condition
 // [all] is true with KSCOPE_ALL=1.
-func TestScripts(t *testing.T) { testscript.Run(t, scriptParams(t)) }
+func TestScripts(t *testing.T) { runScripts(t, scriptParams(t)) }
+
+// runScripts is like testscript.Run, but go test -json does not make it verbose: the outputs of all commands have 50 MB.
+func runScripts(t *testing.T, p testscript.Params) {
+	p.Deadline, _ = t.Deadline()
+	testscript.RunT(scriptT{t}, p)
+}
+
+type scriptT struct{ *testing.T }
+
+func (t scriptT) Run(name string, f func(testscript.T)) {
+	t.T.Run(name, func(t *testing.T) { f(scriptT{t}) })
+}
+
+func (scriptT) Verbose() bool { return flag.Lookup("test.v").Value.String() == "true" }
 
 func scriptParams(t *testing.T) testscript.Params {
 	uncached.Mark() // child processes read the files

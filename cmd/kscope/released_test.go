@@ -53,7 +53,7 @@ func TestReleasedScripts(t *testing.T) {
 		}
 		p.Cmds["sum"], p.Cmds["columns"] = sum, columns
 		p.Cmds["reads"] = reads
-		testscript.Run(t, p)
+		runScripts(t, p)
 	})
 }
 

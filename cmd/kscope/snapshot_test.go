@@ -55,7 +55,7 @@ func TestManualMembers(t *testing.T) {
 		e.Setenv("RELEASED", released)
 		return setup(e)
 	}
-	testscript.Run(t, p)
+	runScripts(t, p)
 }
 
 // keyIsData matches the paths whose keys are results: the names of errors, and the contents of the image of log state.

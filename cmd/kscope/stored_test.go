@@ -163,7 +163,7 @@ func TestReleasedFiles(t *testing.T) {
 			samples, _ := filepath.Glob(filepath.Join(dir, f.samples))
 			for _, sample := range samples {
 				turn++
-				if !testsize.Takes(turn, 15) {
+				if !testsize.Takes(turn, 37) {
 					continue
 				}
 				script := fmt.Sprintf("env 'FILE=%s'\n%s", sample, f.expand(root))
@@ -174,7 +174,7 @@ func TestReleasedFiles(t *testing.T) {
 			}
 		}
 		if scripts, _ := os.ReadDir(p.Dir); len(scripts) > 0 {
-			testscript.Run(t, p)
+			runScripts(t, p)
 		}
 	})
 }

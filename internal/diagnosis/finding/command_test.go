@@ -1,15 +1,19 @@
-package finding
+package finding_test
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/view"
 )
 
 func TestFoldsCommands(t *testing.T) {
-	p := &Printer{FoldsCommands: true, options: view.Options{Width: 36}}
-	got := p.command(`kscope records a 'offset == 20' --trail`)
-	if want := "kscope records a \\\n          'offset == 20' --trail"; got != want {
-		t.Errorf("got %q, want %q", got, want)
+	var got strings.Builder
+	p := finding.NewPrinter(&got, view.Options{Width: 36})
+	p.FoldsCommands = true
+	p.Command(`kscope records a 'offset == 20' --trail`)
+	if err, want := p.Flush(), "    kscope records a \\\n          'offset == 20' --trail\n"; err != nil || got.String() != want {
+		t.Errorf("got %q, %v, want %q", &got, err, want)
 	}
 }

@@ -1,15 +1,16 @@
-package content
+package content_test
 
 import (
 	"fmt"
 	"math/rand/v2"
 	"testing"
 
+	"github.com/kscope/kscope/internal/value/content"
 	"github.com/kscope/kscope/record"
 )
 
 func TestNewestKeepsCopiesOfTheLastRecords(t *testing.T) {
-	halves := [2]Newest{{Most: 3}, {Most: 3}}
+	halves := [2]content.Newest{{Most: 3}, {Most: 3}}
 	var buffer []byte
 	for _, i := range rand.New(rand.NewPCG(1, 2)).Perm(100) {
 		buffer = fmt.Appendf(buffer[:0], "v%d", i)
