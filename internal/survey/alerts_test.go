@@ -59,7 +59,7 @@ func TestVerdictsAboutEndedGroups(t *testing.T) {
 	test := func(n, from, deleted int) use {
 		return use{fmt.Sprintf("smoke-%08x-77aa", 0xabcdef00+n), from, from + 20, deleted}
 	}
-	for name, scene := range map[string]struct {
+	for name, scene := range testsize.SampleMap(map[string]struct {
 		uses   []use
 		warned []string
 	}{
@@ -79,7 +79,7 @@ func TestVerdictsAboutEndedGroups(t *testing.T) {
 			uses:   []use{{"export-10004711", 30, 150, 0}, {"export-10009352", 60, forever, 0}, {"export-10009999", 300, forever, 0}},
 			warned: []string{"export-10004711"},
 		},
-	} {
+	}, 3) {
 		t.Run(name, func(t *testing.T) {
 			c, p := newCluster(t, ""), replicated(1)
 			c.poll, c.topics["orders"], c.groups = step, []*partition{p}, map[string]*group{}

@@ -244,7 +244,7 @@ func TestExpiringRecords(t *testing.T) {
 func TestTrendAfterOutage(t *testing.T) {
 	testsize.Computes(t)
 	const begins, behind = ": begin 1 warning lag-growing: …", "51: begin 1 notice lag-remains: …"
-	for name, test := range map[string]struct {
+	for name, test := range testsize.SampleMap(map[string]struct {
 		before, after int64 // records that the group reads in a second
 		want          []string
 	}{
@@ -252,7 +252,7 @@ func TestTrendAfterOutage(t *testing.T) {
 		"slow before": {before: 3, after: 10, want: []string{"…" + begins, "58: end 1 …"}},
 		"slow always": {before: 3, after: 3, want: []string{"…" + begins}},
 		"slow since":  {before: 10, after: 3, want: []string{behind, "59: change 1 warning lag-growing: …"}},
-	} {
+	}, 2) {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t, "")
 			g, p := c.groups["billing"], c.topics["orders"][0]

@@ -125,7 +125,7 @@ func TestRepairedStallKeepsItsCause(t *testing.T) {
 
 func TestHistory(t *testing.T) {
 	testsize.Computes(t)
-	for _, c := range []struct {
+	for _, c := range testsize.Sample([]struct {
 		name       string
 		step       func(*story)
 		want, text string
@@ -183,7 +183,7 @@ func TestHistory(t *testing.T) {
 		{"fencing", aborting(5, 2, 3, 5, 0), "notice producer-fenced 500-505", ""},
 		{"own abort", aborting(5, 2, 3, 5, 1), "", ""},
 		{"own abort and restart", aborting(5, 1, 3, 5, 0), "", ""},
-	} {
+	}, 3) {
 		t.Run(c.name, func(t *testing.T) {
 			s := newStory(t)
 			s.play(c.step)
@@ -311,7 +311,7 @@ func TestHistoryWithoutPermission(t *testing.T) {
 
 func TestPlainCheckRecalls(t *testing.T) {
 	testsize.Computes(t)
-	for _, c := range []struct {
+	for _, c := range testsize.Sample([]struct {
 		name, rule string
 		step       func(*story)
 		want       string
@@ -331,7 +331,7 @@ func TestPlainCheckRecalls(t *testing.T) {
 		{"deployments", "rebalance-loop", func(s *story) { s.serve(s.now%250 > 5) }, "none"},
 		{"reset", "records-skipped", resetting(3300, 3300), "warning"},
 		{"old reset", "records-skipped", resetting(1000, 1000), "none"},
-	} {
+	}, 3) {
 		s, got := newStory(t), "none"
 		s.play(c.step)
 		for _, f := range s.ask(plainCheck, func(src *survey.Source) { src.Groups = []string{"billing"} }).Incidents().Rows() {

@@ -47,7 +47,7 @@ func ofRule(r *report.Report, rule string) string {
 func TestDeadLettersOfTheSelection(t *testing.T) {
 	testsize.Computes(t)
 	const found = `warning At least 30 records could not be processed, and went to the dead-letter topic "rejected"`
-	for _, c := range []struct {
+	for _, c := range testsize.Sample([]struct {
 		name, topic, origin, group string
 		selection                  func(*survey.Source)
 		want                       string
@@ -59,7 +59,7 @@ func TestDeadLettersOfTheSelection(t *testing.T) {
 		{"the topic itself", "rejected", "orders", "billing", func(src *survey.Source) { src.Topics = []string{"rejected"} }, found},
 		{"its name", "orders.DLT", "", "", ofBilling, `notice 30 records went to the dead-letter topic "orders.DLT"`},
 		{"another name", "refunds.DLT", "", "", ofBilling, ""},
-	} {
+	}, 3) {
 		s := newStory(t)
 		s.play(healthy)
 		s.log(c.topic)
@@ -109,7 +109,7 @@ func TestWatchListsABurstOfDeadLettersOnce(t *testing.T) {
 func TestPastDeadLetters(t *testing.T) {
 	testsize.Computes(t)
 	burst := func(s *story) bool { return s.in(999, 1300) }
-	for _, c := range []struct {
+	for _, c := range testsize.Sample([]struct {
 		name, topic, origin string
 		rejects             func(*story) bool
 		want, text          string
@@ -123,7 +123,7 @@ func TestPastDeadLetters(t *testing.T) {
 		{"some are retried", "orders-retry-0", "orders", func(s *story) bool { return burst(s) && s.now%10 == 0 }, "notice dead-letters 1000-1290", "retry topic"},
 		{"no headers", "orders-dlq", "", burst, "warning dead-letters 1000-1299", "300 records went"},
 		{"other records", "errors", "", burst, "", ""},
-	} {
+	}, 3) {
 		s := newStory(t)
 		s.play(func(s *story) {
 			healthy(s)

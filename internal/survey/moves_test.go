@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/dev/testkit/testsize"
 	"github.com/kscope/kscope/internal/survey"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -58,7 +59,7 @@ func (s *story) attend(is bool) {
 
 func TestWatchReadsTheHistoryOnlyAfterMoves(t *testing.T) {
 	type polls = [][]string
-	for name, c := range map[string]struct {
+	for name, c := range testsize.SampleMap(map[string]struct {
 		isAway bool // for the last minute before the watch
 		epoch  int  // of its commits in that minute without members, or 1 if it has made none
 		script polls
@@ -73,7 +74,7 @@ func TestWatchReadsTheHistoryOnlyAfterMoves(t *testing.T) {
 		"periodic job":             {true, 1, polls{{"+", "c3590", "-"}, {"+", "c3592"}, {"c3593", "-"}, {"+"}, {"c3594", "-"}}, nil},
 		"consumer without members": {true, 0, polls{{"c3596"}, {"c3597"}, {"t3598", "c3599"}, {"c3600"}}, []int{3}},
 		"the same without epochs":  {true, -1, polls{{"t3596"}, {"t3597"}, {"t100"}, {}}, []int{3}},
-	} {
+	}, 3) {
 		for _, protocol := range []string{"classic", "consumer", "streams"} {
 			t.Run(name+"/"+protocol, func(t *testing.T) {
 				s := newStory(t)

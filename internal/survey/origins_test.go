@@ -71,7 +71,7 @@ func TestSetOffsetIsNoProgress(t *testing.T) {
 			if c.returns != never && kind != "classic" {
 				continue // the story describes a member with another id than its records have
 			}
-			if c.returns == never && !testsize.Takes(i+k, 3) { // the quick size has one kind for each case
+			if c.returns == never && !testsize.Takes(i+k, 7) { // the quick size has about one case for each kind
 				continue
 			}
 			t.Run(c.name+"/"+kind, func(t *testing.T) {
@@ -94,7 +94,8 @@ func TestSetOffsetIsNoProgress(t *testing.T) {
 }
 
 func TestFinishedRecordsAreNotSkipped(t *testing.T) {
-	for offset, want := range map[int]string{3481: "skipped 1 offset ", 3490: "skipped up to 2 offsets", 3500: "skipped 2 offsets", 3510: "skipped 12 offsets"} {
+	texts := map[int]string{3481: "skipped 1 offset ", 3490: "skipped up to 2 offsets", 3500: "skipped 2 offsets", 3510: "skipped 12 offsets"}
+	for offset, want := range testsize.SampleMap(texts, 3) {
 		s := newShareStory(t)
 		s.play(3500, 9999, func(s *shareStory) {
 			switch {

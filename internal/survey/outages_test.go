@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/fault"
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/dev/testkit/testsize"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/survey"
@@ -79,7 +80,7 @@ func TestElectionBetweenPolls(t *testing.T) {
 
 func TestElectionInCommits(t *testing.T) {
 	const lost = `error records-lost: At least 50 acknowledged records were lost in orders/0…offsets 950 to 999…Group "billing" had read them…`
-	for name, c := range map[string]struct {
+	for name, c := range testsize.SampleMap(map[string]struct {
 		end   int64 // of the first epoch
 		epoch int   // in the later commits
 		want  string
@@ -87,7 +88,7 @@ func TestElectionInCommits(t *testing.T) {
 		"clean":                            {end: 1000, epoch: 1},
 		"unclean":                          {end: 950, epoch: 1, want: lost},
 		"a client repeats its first epoch": {end: 950},
-	} {
+	}, 2) {
 		t.Run(name, func(t *testing.T) {
 			s := newStory(t)
 			s.topics["orders"][0].elect(c.end)
@@ -130,14 +131,14 @@ func TestOutageInLeaderEpochs(t *testing.T) {
 
 func TestNamedGroupIsComparedWithOthers(t *testing.T) {
 	const from, to = lastSecond - 400, lastSecond - 270
-	for name, c := range map[string]struct {
+	for name, c := range testsize.SampleMap(map[string]struct {
 		billingPauses, mailerPauses bool
 		want                        string
 	}{
 		"both pause":     {true, true, "warning stalled: Commits stopped together with those of 1 other group, for 13…"},
 		"it is alone":    {true, false, `warning stalled: Group "billing" made no progress…`},
 		"the other does": {false, true, ""},
-	} {
+	}, 2) {
 		t.Run(name, func(t *testing.T) {
 			s := newStory(t)
 			mailer := s.addGroup("mailer")
@@ -219,7 +220,7 @@ func TestManyStatusTopics(t *testing.T) {
 // TestTransactionWaitsForBroker has a transaction that stays open from a round on. Broker 2 has a replica of its partition, and leaves the
 // cluster in round 60.
 func TestTransactionWaitsForBroker(t *testing.T) {
-	for opens, want := range map[int]string{58: "node-down", 5: "", 110: ""} {
+	for opens, want := range testsize.SampleMap(map[int]string{58: "node-down", 5: "", 110: ""}, 2) {
 		c, p, s := withLog(t, 0)
 		c.groups = nil
 		p.write(plain, values(20, "x")...)

@@ -55,7 +55,7 @@ func slowing(from int) func(*story) {
 func TestCheckOnlyWaitsForWhatIsUndecided(t *testing.T) {
 	testsize.Computes(t)
 	const billing = `group "billing"`
-	for _, c := range []struct {
+	for _, c := range testsize.Sample([]struct {
 		name   string
 		step   func(*story)
 		change func(*story)
@@ -75,7 +75,7 @@ func TestCheckOnlyWaitsForWhatIsUndecided(t *testing.T) {
 			"the open transaction in audit/0 at offset 7"},
 		{"dead letters", rejecting(lastSecond), nil, `topic "rejected"`},
 		{"former dead letters", rejecting(lastSecond - 100), nil, ""},
-	} {
+	}, 3) {
 		s := newStory(t)
 		s.play(c.step)
 		if c.change != nil {

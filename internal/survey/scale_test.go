@@ -153,7 +153,7 @@ func printFirstTable(b *testing.B, addr string) {
 func TestRequestsOfLaterRounds(t *testing.T) {
 	testsize.Computes(t)
 	const mostRequests, renewal, mostOfRenewal = 20, 21, 40
-	groups := testsize.Of(50, 200)
+	groups := testsize.Of(30, 200)
 	c, r := newCrowd(t, groups, stopSecond-30), report.New(codec, "4.4")
 	r.Window = time.Minute
 	err := c.runWith(watching(c.addrs[1].String()), renewal+1, func(round int) {

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/kscope/kscope/internal/dev/testkit/testsize"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/protocol/partitioner"
@@ -131,7 +132,7 @@ func TestServices(t *testing.T) {
 	one, three := []any{1}, []any{1, 2, 3}
 	hidden := []string{"-DescribeLogDirs", "-ListPartitionReassignments", "-DescribeQuorum"}
 	raft := []string{"-DescribeQuorum", "-DescribeCluster"}
-	for name, test := range map[string]struct {
+	for name, test := range testsize.SampleMap(map[string]struct {
 		standIn
 		balance     bool
 		rules, stop string // the findings, and a part of the result of stopping broker 1
@@ -182,7 +183,7 @@ func TestServices(t *testing.T) {
 		"diskless topics": {
 			standIn: standIn{replicas: one, minimum: true, topic: "diskless.enable"}, balance: true, stop: "outside of the brokers",
 		},
-	} {
+	}, 2) {
 		t.Run(name, func(t *testing.T) {
 			r := examine(t, test.start(t), test.balance)
 			if got := rulesIn(r); got != test.rules {

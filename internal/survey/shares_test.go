@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/dev/testkit/testsize"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/survey"
 	"github.com/kscope/kscope/internal/survey/coordinatorlog"
@@ -150,7 +151,7 @@ func until(second int) func(*shareStory) {
 }
 
 func TestShareGroups(t *testing.T) {
-	for _, c := range []struct {
+	for _, c := range testsize.Sample([]struct {
 		name       string
 		away       [2]int
 		step       func(*shareStory)
@@ -186,7 +187,7 @@ func TestShareGroups(t *testing.T) {
 			}
 			until(3400)(s)
 		}, "warning records-skipped, warning no-members", "190"},
-	} {
+	}, 3) {
 		t.Run(c.name, func(t *testing.T) {
 			s := newShareStory(t)
 			s.play(c.away[0], c.away[1], c.step)
@@ -291,7 +292,7 @@ func TestSkipPassesFinishedRecords(t *testing.T) {
 
 // librdkafka lets the lock of each marker expire, up to the delivery limit.
 func TestUnacknowledgedMarkersAreNoFailures(t *testing.T) {
-	for stop, want := range map[int]string{lastSecond: "", 3400: "warning stalled"} {
+	for stop, want := range testsize.SampleMap(map[int]string{lastSecond: "", 3400: "warning stalled"}, 2) {
 		s := newShareStory(t)
 		s.member("a", true)
 		for s.now = range lastSecond {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/dev/testkit/testsize"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
@@ -59,7 +60,7 @@ func stopAt(t *testing.T, life string, skips bool, unread ...string) (events str
 func hasSkip(f *finding.Finding) bool { return strings.Contains(fmt.Sprint(f.Steps), "kscope seek") }
 
 func TestStopIsOneIncidentWhateverItsMembersDo(t *testing.T) {
-	for name, life := range lives {
+	for name, life := range testsize.SampleMap(lives, 3) {
 		events, f := stopAt(t, life, true, slices.Concat([]string{"POISON"}, values(50, `{"id":1}`))...)
 		if f.Cause != "poison-record" || f.Offset == nil || *f.Offset != 50 || !hasSkip(f) {
 			t.Errorf("%s: got %s with %+v", name, f.Text, f.Steps)
@@ -167,14 +168,14 @@ func TestRecordOfACopiedBacklogWaitsFromItsEnd(t *testing.T) {
 }
 
 func TestSkipPassesThePillOfEachPartition(t *testing.T) {
-	for pills, want := range map[int]struct {
+	for pills, want := range testsize.SampleMap(map[int]struct {
 		headline, risk string
 		places         int
 	}{
 		1:  {"at a poison pill", "loses the record", 1},
 		3:  {"at a poison pill in 3 partitions", "loses 3 records", 3},
 		30: {"at a poison pill in 30 partitions", "loses 30 records", 30},
-	} {
+	}, 2) {
 		c, _, s := withLog(t, 50)
 		g := c.groups["billing"]
 		c.topics["orders"], g.offsets, g.members = nil, nil, [][]any{{}}
@@ -206,7 +207,7 @@ func TestSkipPassesThePillOfEachPartition(t *testing.T) {
 func TestSkipPassesAdjacentPillsAndNamesLaterOnes(t *testing.T) {
 	const usual = "...................."
 	values := map[rune]string{'.': `{"id":1}`, 'x': "POISON", 'b': "\xff\xfe\x01", 'f': "{}"}
-	for patterns, want := range map[string]struct{ places, risk, later string }{
+	for patterns, want := range testsize.SampleMap(map[string]struct{ places, risk, later string }{
 		"x" + usual:                      {"orders/0@51", "the record", ""},
 		"xx" + usual:                     {"orders/0@52", "2 records", ""},
 		"xxxxxxxx" + usual:               {"orders/0@58", "8 records", ""},
@@ -218,7 +219,7 @@ func TestSkipPassesAdjacentPillsAndNamesLaterOnes(t *testing.T) {
 		"x" + usual + " ...ff" + usual:   {"orders/0@51", "the record", "orders/1@53 and orders/1@54"},
 		"x" + usual + " x xx":            {"orders/0@51 orders/1@51 orders/2@52", "4 records", ""},
 		"x" + usual + " xxxxxxxxxxxxxxx": {},
-	} {
+	}, 4) {
 		c, _, s := withLog(t, 50)
 		g := c.groups["billing"]
 		c.topics["orders"], g.offsets, g.members = nil, nil, [][]any{{}}
@@ -250,7 +251,7 @@ func TestSkipPassesAdjacentPillsAndNamesLaterOnes(t *testing.T) {
 }
 
 func TestNewFormatIsNotSkipped(t *testing.T) {
-	for name, life := range lives {
+	for name, life := range testsize.SampleMap(lives, 5) {
 		_, f := stopAt(t, life, false, values(50, "a,1")...)
 		if f.Cause != "poison-record" || hasSkip(f) || !strings.Contains(f.Remedy, "do not skip") {
 			t.Errorf("%s: got %s with %+v", name, f.Text, f.Steps)
@@ -285,7 +286,7 @@ func TestNamedGroupNeedsNoStartBesideItsNextVersion(t *testing.T) {
 // TestPillOutlastsGaps has a group that stands at a poison pill, while kscope loses the sight of it from round 30 to 40, and cannot
 // read the records again afterwards.
 func TestPillOutlastsGaps(t *testing.T) {
-	for name, test := range map[string]struct {
+	for name, test := range testsize.SampleMap(map[string]struct {
 		gap  func(c *cluster, p *partition, isAway bool)
 		want string
 	}{
@@ -297,7 +298,7 @@ func TestPillOutlastsGaps(t *testing.T) {
 			p.end = map[bool]int64{true: 100, false: 101}[isAway]
 		}, "poison-record"},
 		"retention deletes the pill": {func(_ *cluster, p *partition, _ bool) { p.start = 51 }, "poison-record consumer-stalled"},
-	} {
+	}, 3) {
 		c, p, s := withLog(t, 50)
 		p.write(plain, slices.Concat(values(50, `{"id":1}`), []string{"POISON"}, values(50, `{"id":1}`))...)
 		var causes []string

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/dev/testkit/testsize"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/diagnosis/portrait"
 	"github.com/kscope/kscope/internal/diagnosis/report"
@@ -15,7 +16,7 @@ import (
 )
 
 func TestTail(t *testing.T) {
-	for name, test := range map[string]struct {
+	for name, test := range testsize.SampleMap(map[string]struct {
 		rounds                     int
 		watch, grows, idle, denied bool
 		want                       string
@@ -26,7 +27,7 @@ func TestTail(t *testing.T) {
 		"renewal":       {rounds: 23, watch: true, grows: true, want: "80 records up to 1999"},
 		"unused topic":  {rounds: 2, idle: true},
 		"only Describe": {rounds: 2, denied: true},
-	} {
+	}, 2) {
 		t.Run(name, func(t *testing.T) {
 			c, p, s := withLog(t, 1000)
 			s.Watch = test.watch

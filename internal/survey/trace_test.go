@@ -45,7 +45,7 @@ func (s *story) trace(x consumedby.Record, changes ...func(*survey.Source)) stri
 }
 
 func TestTrailsOfCommits(t *testing.T) {
-	for _, c := range []struct {
+	for _, c := range testsize.Sample([]struct {
 		name   string
 		step   func(*story)
 		second int
@@ -62,7 +62,7 @@ func TestTrailsOfCommits(t *testing.T) {
 		{"late start", func(s *story) { s.serve(s.now >= 3000) }, 50,
 			"began: began after it, with its first commit at offset 3000 at 3000 s; whether it read this record first is not stored"},
 		{"deleted offset", resetting(1000, -1), 1005, "committed: committed past it at 1010 s"},
-	} {
+	}, 3) {
 		for _, protocol := range []string{"classic", "consumer", "streams"} {
 			if c.name == "deleted offset" && protocol != "classic" {
 				continue // the story has no assignments in the newer protocols
@@ -146,7 +146,7 @@ func TestTrailsOfShareGroups(t *testing.T) {
 			s.work(accepted, 1, 3000)
 		}
 	})
-	for second, want := range map[int]string{
+	for second, want := range testsize.SampleMap(map[int]string{
 		50:   "began: began after it, at offset 100",
 		200:  "accepted: accepted it at 201 s",
 		499:  "dropped: dropped it at 500 s, after 1 delivery: it was rejected",
@@ -155,7 +155,7 @@ func TestTrailsOfShareGroups(t *testing.T) {
 		3000: "waiting: failed at it in 2 deliveries, last at 3010 s; has not finished it; it is the first record that waits",
 		3020: "accepted: accepted it at 3021 s",
 		3060: "waiting: has not finished it; …12 records are before it",
-	} {
+	}, 3) {
 		expect(t, s.trace(s.recordAt(second)), want)
 	}
 	s.change(func() { s.prune(1500) })

@@ -51,7 +51,7 @@ func TestTrends(t *testing.T) {
 			}
 		}
 	}
-	for name, test := range map[string]struct {
+	for name, test := range testsize.SampleMap(map[string]struct {
 		seconds int
 		before  func(*group)
 		step    func(g *group, round int, end int64)
@@ -84,7 +84,7 @@ func TestTrends(t *testing.T) {
 			`warning long-rebalance: Group "billing" has been rebalancing for …PreparingRebalance…`, "effect stalled: …",
 		}},
 		"no commits": {seconds: 20, before: func(g *group) { g.offsets = nil }, want: []string{"notice no-commits: …orders/0 and orders/1. …counts from the start of the log…"}},
-	} {
+	}, 3) {
 		t.Run(name, func(t *testing.T) {
 			c, round := newCluster(t, ""), 0
 			g, p, s := c.groups["billing"], c.topics["orders"][0], c.source()

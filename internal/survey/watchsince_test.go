@@ -24,7 +24,7 @@ func pastOf(r *report.Report) string {
 
 func TestWatchHasThePastOfACheck(t *testing.T) {
 	testsize.Computes(t)
-	for name, play := range map[string]func(*story){
+	for name, play := range testsize.SampleMap(map[string]func(*story){
 		"pill and outage": func(s *story) {
 			s.topics["orders"][0].elect(2000)
 			s.playPill(1000, func(s *story) {
@@ -40,7 +40,7 @@ func TestWatchHasThePastOfACheck(t *testing.T) {
 		"crashes":     func(s *story) { s.play(looping("classic", 20, 1000, 1300)) },
 		"transaction": func(s *story) { s.play(func(s *story) { s.serve(true); aborting(900, 2, 3, 5)(s) }) },
 		"recent stop": func(s *story) { s.play(func(s *story) { s.member("a", true); s.work(!s.in(3400, 3560)) }) },
-	} {
+	}, 2) {
 		t.Run(name, func(t *testing.T) {
 			s := newStory(t)
 			play(s)

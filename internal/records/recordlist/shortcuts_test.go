@@ -99,7 +99,7 @@ func mixedRecords() (all []content.Record) {
 		forms = append(forms, message, append([]byte{0, 0, 0, 0, 3, 0}, message...))
 		return forms[random.IntN(len(forms))]
 	}
-	for range testsize.Of(1000, 2000) {
+	for range testsize.Of(400, 2000) {
 		headers := [][]value.Header{nil, nil, {{Name: "h", Value: pick()}}, {{Name: "__value_schema_id", Value: []byte{0, 0, 0, 0, 1}}}}
 		all = append(all, content.Record{Topic: "orders", Key: pick(), Value: pick(), Headers: headers[random.IntN(len(headers))]})
 	}

@@ -162,7 +162,7 @@ var rareStories = []struct {
 
 func TestRareStoriesWithOutages(t *testing.T) {
 	lab := newLab(t)
-	for _, c := range testsize.Sample(rareStories, 120) {
+	for _, c := range rareStories[:testsize.Of(1, len(rareStories))] {
 		t.Run(c.overlap, func(t *testing.T) {
 			t.Parallel()
 			s, err := lab.Tell(sim.DrawStory(c.seed, c.number, sim.WithPlainOutages))

@@ -72,7 +72,7 @@ func TestLawOneStory(t *testing.T) {
 func TestRareStories(t *testing.T) {
 	const reset = "reset to the end"
 	type steps map[int]string // by their seconds
-	for name, c := range map[string]struct {
+	for name, c := range testsize.SampleMap(map[string]struct {
 		steps  steps
 		length int
 	}{
@@ -80,7 +80,7 @@ func TestRareStories(t *testing.T) {
 		"a silence is no backlog":        {steps{210: "producer pauses", 300: sim.Slow}, 480},
 		"partitions excuse no other one": {steps{120: sim.Hang, 296: sim.Crash, 453: sim.Start, 572: sim.Crash}, 780},
 		"an absence excuses no hang":     {steps{180: sim.Stop, 480: sim.Start, 540: sim.Hang}, 660},
-	} {
+	}, 4) {
 		for kind := range testsize.Of[uint64](1, 4) {
 			p := sim.DrawStory(1, kind)
 			p.Steps, p.Length = nil, time.Duration(c.length)*time.Second

@@ -62,14 +62,14 @@ func TestEachSeed(t *testing.T) {
 	}
 }
 
-// draw returns the first n flows for which a condition holds, or a twelfth as many in the quick size.
+// draw returns the first n flows for which a condition holds, or a twentieth as many in the quick size.
 func (w *world) draw(n int, holds func(*sim.Flow) bool) []*sim.Flow {
 	return w.drawOf(n, func(*sim.Plan) bool { return true }, holds)
 }
 
 // drawOf is like draw, but only runs the plans that fit, which saves time.
 func (w *world) drawOf(n int, fits func(*sim.Plan) bool, holds func(*sim.Flow) bool) (all []*sim.Flow) {
-	n = testsize.Of((n+11)/12, n)
+	n = testsize.Of((n+19)/20, n)
 	for number := uint64(0); len(all) < n; number++ {
 		plan := sim.Draw(w.seed, number, lawLength)
 		if !fits(&plan) {
@@ -103,7 +103,7 @@ func (w *world) watch(flows []*sim.Flow, watch sim.Watch, look func(time.Duratio
 
 // The limits are what this small sample gets, with a margin. They detect a large regression; make simulate measures the rates.
 func TestRates(t *testing.T) {
-	trial := sim.Trial{Seed: 2, Flows: testsize.Of(8, 80), Length: lawLength, Interval: time.Minute, Sources: []sim.Source{sim.Watched, sim.Checked}}
+	trial := sim.Trial{Seed: 2, Flows: testsize.Of(4, 80), Length: lawLength, Interval: time.Minute, Sources: []sim.Source{sim.Watched, sim.Checked}}
 	score, err := trial.Run(newLab(t))
 	if err != nil {
 		t.Fatal(err)

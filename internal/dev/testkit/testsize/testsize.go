@@ -1,6 +1,8 @@
 package testsize
 
 import (
+	"cmp"
+	"maps"
 	"os"
 	"runtime/debug"
 	"slices"
@@ -27,6 +29,15 @@ func Sample[T any](cases []T, n int) (taken []T) {
 		if Takes(i, n) {
 			taken = append(taken, c)
 		}
+	}
+	return taken
+}
+
+// SampleMap is like [Sample] for cases with names, which it takes in the order of these.
+func SampleMap[K cmp.Ordered, V any](cases map[K]V, n int) map[K]V {
+	taken := map[K]V{}
+	for _, name := range Sample(slices.Sorted(maps.Keys(cases)), n) {
+		taken[name] = cases[name]
 	}
 	return taken
 }
