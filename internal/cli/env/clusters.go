@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/kscope/kscope/client/javaconf"
 	"github.com/kscope/kscope/internal/base/lazy"
@@ -27,8 +28,16 @@ type NamedCluster struct {
 // clusterEndings are the extensions of the files of clusters.
 func clusterEndings() []string { return []string{".properties", ".yml", ".yaml", ".env"} }
 
-// clusterName matches no path, flag, list or address with a port.
-var clusterName = lazy.Compile(`^[\pL\pN_][\pL\pM\pN_.@+ -]*$`)
+// isClusterName is false for a path, a flag, a list and an address with a port.
+func isClusterName(name string) bool {
+	for i, r := range name {
+		canBegin := unicode.IsLetter(r) || unicode.IsNumber(r) || r == '_'
+		if !canBegin && (i == 0 || !unicode.IsMark(r) && !strings.ContainsRune(".@+ -", r)) {
+			return false
+		}
+	}
+	return name != ""
+}
 
 // ClusterFolders returns the folders with the files of clusters, which need not exist. The last one is the folder on Linux,
 // which works on all systems. macOS and Windows have a folder of their own before it.
@@ -58,7 +67,7 @@ func ClusterNamed(name string) *NamedCluster {
 
 // clusterInFolders returns the cluster of the first folder that has a name, or nil.
 func clusterInFolders(folders []string, name string) *NamedCluster {
-	if !clusterName().MatchString(name) {
+	if !isClusterName(name) {
 		return nil
 	}
 	for _, dir := range folders {

@@ -56,6 +56,17 @@ func TestNamesFile(t *testing.T) {
 }
 
 // TestClustersInTwoFolders has the folders of macOS.
+func TestClusterNames(t *testing.T) {
+	for name, want := range map[string]bool{
+		"prod": true, "_eu-1.old": true, "7 up+a@b": true, "pru\u0308fung": true, "生产": true,
+		"": false, "-v": false, ".env": false, "\u0308": false, "a/b": false, `a\b`: false, "a,b": false, "a:9092": false, "a\n": false, "a\xff": false,
+	} {
+		if isClusterName(name) != want {
+			t.Errorf("%q: got %t", name, !want)
+		}
+	}
+}
+
 func TestClustersInTwoFolders(t *testing.T) {
 	t.Chdir(t.TempDir())
 	createFiles(t, "Library/prod.properties", "Library/old.env", ".config/prod.properties", ".config/test.yml")

@@ -236,7 +236,7 @@ func (f *ConnectFlags) withSimilarCluster(err error, args []string) error {
 		return err
 	}
 	word := args[0]
-	if !clusterName().MatchString(word) || !strings.Contains(err.Error(), word) {
+	if !isClusterName(word) || !strings.Contains(err.Error(), word) {
 		return err
 	}
 	if similar := near.Some(word, ClusterNames(), 1); len(similar) > 0 && similar[0] != word {

@@ -76,10 +76,10 @@ func (a *App) drillCommand() *cobra.Command {
 			return a.drill(cmd.Context(), args[:n], args[n:], &f)
 		},
 	}
-	all, _ := drill.All() // a test reads the file
-	var names, lines []string
-	for _, d := range all {
-		names, lines = append(names, d.Name), append(lines, fmt.Sprintf("  %-*s%s\n", drillWidth, d.Name, d.Title))
+	names, titles := drill.Titles()
+	var lines []string
+	for i, name := range names {
+		lines = append(lines, fmt.Sprintf("  %-*s%s\n", drillWidth, name, titles[i]))
 	}
 	cmd.Long = fmt.Sprintf(drillHelp, strings.Join(lines, ""))
 	flags := cmd.Flags()

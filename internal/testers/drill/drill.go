@@ -74,6 +74,20 @@ func All() (all []*Drill, err error) {
 	return all, err
 }
 
+// Titles returns the names and titles of the drills. Each start of kscope needs them for its help, so unlike [All], it
+// parses no faults.
+func Titles() (names, titles []string) {
+	_ = facts.Entries("drills.txt", data, func(e facts.Entry) error { // a test reads the file
+		for _, field := range e.Fields {
+			if field.Key == "title" {
+				names, titles = append(names, e.Text), append(titles, field.Text)
+			}
+		}
+		return nil
+	})
+	return names, titles
+}
+
 func (d *Drill) set(f *form, field facts.Field) (err error) {
 	switch field.Key {
 	case "title":

@@ -14,7 +14,14 @@ func TestDrillsAreCompleteAndHitNothingUnarmed(t *testing.T) {
 	if err != nil || len(all) != 14 {
 		t.Fatal(len(all), err)
 	}
-	for _, d := range all {
+	names, titles := drill.Titles()
+	if len(names) != len(all) {
+		t.Fatalf("the titles are those of %v", names)
+	}
+	for i, d := range all {
+		if d.Name != names[i] || d.Title != titles[i] {
+			t.Errorf("%s is listed as %s: %s", d.Name, names[i], titles[i])
+		}
 		if d.Title == "" || d.Remedy == "" || d.Required+d.Recommended == "" {
 			t.Errorf("%s lacks a title, a remedy or a source", d.Name)
 		}
