@@ -9,7 +9,10 @@ import (
 )
 
 // resolvedNames has the host names that have resolved. It is safe for concurrent use.
-type resolvedNames struct{ hosts sync.Map }
+type resolvedNames struct {
+	mu    sync.Mutex
+	hosts map[string]bool
+}
 
 // vanished is the error for a name that has resolved before. The name of a pod or a container is missing while it restarts.
 type vanished struct{ error }
@@ -18,7 +21,20 @@ type vanished struct{ error }
 func (v vanished) Unwrap() error { return v.error }
 
 // add notes that the name in an address has resolved.
-func (r *resolvedNames) add(addr string) { r.hosts.Store(hostOf(addr), true) }
+func (r *resolvedNames) add(addr string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.hosts == nil {
+		r.hosts = map[string]bool{}
+	}
+	r.hosts[hostOf(addr)] = true
+}
+
+func (r *resolvedNames) has(addr string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.hosts[hostOf(addr)]
+}
 
 // classify returns the error of an attempt to connect, which is marked if its name has vanished.
 func (r *resolvedNames) classify(err error) error {
@@ -30,7 +46,7 @@ func (r *resolvedNames) classify(err error) error {
 		r.add(failure.Addr) // a later step has failed
 		return err
 	}
-	if _, hasResolved := r.hosts.Load(hostOf(failure.Addr)); hasResolved {
+	if r.has(failure.Addr) {
 		return vanished{err}
 	}
 	return err
