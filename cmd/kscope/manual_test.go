@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bufio"
+	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -28,6 +30,7 @@ func TestManualOutputs(t *testing.T) {
 		t.Skip("the examples need the shell and the signals of Unix")
 	}
 	uncached.Mark() // child processes read the files
+	shop := openShop(t)
 	for _, file := range manual.Pages(repository) {
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -37,7 +40,7 @@ func TestManualOutputs(t *testing.T) {
 		for i, p := range parts {
 			needsNode := filepath.Base(file) == "guide.md" && !strings.HasPrefix(p.Source, "<!--") // interop/guide runs it
 			if p.Kind == manual.Example && !needsNode {
-				parts[i].Output = outputOfExample(t, p.Command)
+				parts[i].Output = outputOfExample(t, shop, p.Command)
 			}
 		}
 		golden.File(t, file, []byte(manual.Format(parts)))
@@ -50,14 +53,45 @@ var (
 	trailingSpaces = regexp.MustCompile(`(?m) +$`)
 )
 
-// outputOfExample runs a command with the functions of testdata/manual.sh.
-func outputOfExample(t *testing.T, command string) string {
-	if usesShop.MatchString(command) {
-		command = "shop; " + strings.ReplaceAll(command, "localhost:9092", "prod")
-	}
-	cmd := exec.CommandContext(t.Context(), "sh", "-c", ". cmd/kscope/testdata/manual.sh; "+command)
+// inManualShell returns a command that has the functions of testdata/manual.sh.
+func inManualShell(ctx context.Context, home, command string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, "sh", "-c", ". cmd/kscope/testdata/manual.sh; "+command)
 	cmd.Dir = repository
-	cmd.Env = []string{"HOME=" + t.TempDir(), "PATH=" + os.Getenv("PATH"), "TZ=UTC"}
+	cmd.Env = []string{"HOME=" + home, "PATH=" + os.Getenv("PATH"), "TZ=UTC"}
+	return cmd
+}
+
+// openShop starts the mock for the examples that only read, and returns the home folder in which it has the name prod.
+func openShop(t *testing.T) (home string) {
+	home = t.TempDir()
+	cmd := inManualShell(context.Background(), home, "shop; echo open; read -r _") // a killed shell would leave its mock
+	in, err := cmd.StdinPipe()
+	check(t, err)
+	out, err := cmd.StdoutPipe()
+	check(t, err)
+	check(t, cmd.Start())
+	t.Cleanup(func() {
+		in.Close()
+		cmd.Wait()
+	})
+	if line, err := bufio.NewReader(out).ReadString('\n'); line != "open\n" {
+		t.Fatalf("the shop has printed %q: %v", line, err)
+	}
+	return home
+}
+
+// outputOfExample runs a command. One that writes gets a shop of its own.
+func outputOfExample(t *testing.T, shop, command string) string {
+	home := t.TempDir()
+	if usesShop.MatchString(command) {
+		command = strings.ReplaceAll(command, "localhost:9092", "prod")
+		if strings.Contains(command, "--write") {
+			command = "shop; " + command
+		} else {
+			home = shop
+		}
+	}
+	cmd := inManualShell(t.Context(), home, command)
 	output, err := cmd.CombinedOutput()
 	if code := cmd.ProcessState.ExitCode(); code != 0 && code != 1 || len(output) == 0 { // 1 is a finding
 		t.Errorf("%s: %v, with the output %q", command, err, output)

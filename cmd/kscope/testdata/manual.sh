@@ -1,4 +1,4 @@
-# Functions for the examples of the manual. TestManualOutputs runs each example in the root of the repository, with an empty HOME.
+# Functions for the examples of the manual. TestManualOutputs runs each example in the root of the repository, with a temporary HOME.
 
 # mock starts kscope mock with some arguments, and names it prod. It sets NODE, and writes the log to $HOME/mock.log.
 mock() {
