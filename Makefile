@@ -62,12 +62,13 @@ TOOLS := gcc:build-essential javac:openjdk-25-jdk-headless mvn:maven tshark:tsha
 
 # Compiling takes most of the time. For these packages, inlining is half of it, and saves the tests less than that.
 # It also saves allocations, so the packages whose allocations TestGrowth measures keep it.
-LARGE := $(addprefix github.com/kscope/kscope/,cmd view explain mock proxy segment client/javaconf) go net golang.org/x/image google.golang.org go.yaml.in
-LARGE += $(addprefix github.com/kscope/kscope/internal/,cli cluster/kraft dev diagnosis inspect records site survey testers/demo testers/drill traffic ui value)
-LARGE += $(addprefix github.com/,expr-lang modelcontextprotocol parquet-go prometheus spf13 twmb)
+LARGE := $(addprefix github.com/kscope/kscope/,client cmd explain mock nested proxy segment view) go net go.yaml.in
+LARGE += $(addprefix github.com/kscope/kscope/internal/,dev diagnosis inspect protocol/refusal protocol/unwritten site survey traffic value)
+LARGE += $(addprefix github.com/,expr-lang modelcontextprotocol parquet-go prometheus spf13)
 # The tests spend so little time in these packages that no optimization pays.
-IDLE := $(addprefix github.com/,andybalholm aws bufbuild jcmturner twmb/franz-go)
-IDLE += $(addprefix github.com/kscope/kscope/internal/,cli dev/cmd ui testers/demo testers/drill)
+IDLE := archive crypto/tls crypto/x509 debug net/http vendor google.golang.org $(addprefix golang.org/x/,crypto image net oauth2 text tools)
+IDLE += $(addprefix github.com/,andybalholm aws bufbuild jcmturner rogpeppe segmentio tinylib twmb)
+IDLE += $(addprefix github.com/kscope/kscope/internal/,cli cluster dev/cmd dev/tools records ui testers/demo testers/drill)
 # Several packages are compiled at once, so further threads for each of them only cost time.
 COMPILE := -dwarf=false -c=1
 GCFLAGS := '-gcflags=all=$(COMPILE)' $(foreach prefix,$(LARGE),'-gcflags=$(prefix)/...=$(COMPILE) -l')
@@ -132,7 +133,8 @@ released:
 
 .PHONY: stories
 stories:
-	@$(STRICT) KSCOPE_ALL=1 go $(TEST) ./internal/dev/testkit/sim ./internal/survey ./internal/testers/conform | $(REPORT)
+	@$(STRICT) KSCOPE_ALL=1 go $(TEST) ./internal/dev/testkit/sim ./internal/survey/... ./internal/testers/conform ./explain ./view | $(REPORT)
+	@$(STRICT) KSCOPE_ALL=1 go $(TEST) ./cmd/kscope -run '^TestScripts$$/^(conform|doctor-pipelines)$$' | $(REPORT)
 
 .PHONY: archive
 archive:

@@ -114,7 +114,7 @@ func TestFaultsAlone(t *testing.T) {
 	x := newExplainer()
 	units := []message.Unit{message.Frame, message.Payload, message.Body}
 	common := slices.DeleteFunc(slices.Clone(x.all()), func(s *message.Spec) bool { return !s.IsAPI() || commonness(s) <= 0 })
-	step, margin := cmp.Or(*every, testsize.Of(22, 7)), testsize.Of(10, 0) // each failure weighs more in a small sample
+	step, margin := cmp.Or(*every, testsize.Of(37, 7)), testsize.Of(10, 0) // each failure weighs more in a small sample
 	for first, f := range faults {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()

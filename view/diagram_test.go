@@ -159,7 +159,7 @@ func TestDiagramGeometry(t *testing.T) {
 	if len(names) < 200 {
 		t.Fatalf("only %d messages", len(names))
 	}
-	for _, name := range names {
+	for _, name := range testsize.Sample(names, 3) {
 		specs, err := c.ResolveAll(name)
 		if err != nil {
 			t.Fatal(err)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/testsize"
 	"github.com/kscope/kscope/internal/protocol/sample"
 	"github.com/kscope/kscope/message"
 )
@@ -47,7 +48,7 @@ func preOf(t *testing.T, markup, class string) string {
 // version.
 func TestEveryMessage(t *testing.T) {
 	c := message.New(catalog.Builtin(), "")
-	for _, e := range c.Catalog.Messages() {
+	for _, e := range testsize.Sample(c.Catalog.Messages(), 2) {
 		s, err := c.Spec(e.Name, e.Versions().Hi)
 		if err != nil {
 			t.Errorf("%s: %v", e.Name, err)

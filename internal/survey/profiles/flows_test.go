@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/dev/testkit/testsize"
 )
 
 // pacing returns the milliseconds between a record and the next one.
@@ -48,7 +49,7 @@ func isToldAsFlow(first, second []int64) bool {
 
 func TestTheSamePaceIsNoEvidenceOfAFlow(t *testing.T) {
 	for name, p := range map[string]pacing{"timer": timer, "customers": customers, "crowd": crowd, "rhythm": rhythm} {
-		for seed := range uint64(50) {
+		for seed := range testsize.Of[uint64](12, 50) {
 			r := rand.New(rand.NewPCG(seed, 1))
 			if isToldAsFlow(p.times(r, 0), p.times(r, 30e3*r.Float64())) {
 				t.Errorf("%s, seed %d: unrelated topics are told as a flow", name, seed)

@@ -7,6 +7,8 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"github.com/kscope/kscope/internal/dev/testkit/testsize"
 )
 
 // TestOddRecords draws small topics whose records switch between unusual keys, values, headers and timestamps.
@@ -36,7 +38,7 @@ func TestOddRecords(t *testing.T) {
 			return message{millis: times[r.IntN(len(times))](i), key: text(keys), value: text(values), headers: [][2]string{{"h", string(text(keys))}}}
 		}}
 	}
-	for seed := range uint64(300) {
+	for seed := range testsize.Of[uint64](60, 300) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		c := clusterWith(draw(r))
 		c.topics["others"] = draw(r)

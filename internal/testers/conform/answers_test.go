@@ -9,6 +9,7 @@ import (
 
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/fault"
+	"github.com/kscope/kscope/internal/dev/testkit/testsize"
 	"github.com/kscope/kscope/message"
 	"github.com/kscope/kscope/mock"
 	"github.com/kscope/kscope/mock/broker"
@@ -85,7 +86,7 @@ func mangled(change func(frame []byte) []byte) fault.Rule {
 // TestSurveyDefects runs the checks of the survey against brokers with one defect. Only
 // the check of that defect may fail.
 func TestSurveyDefects(t *testing.T) {
-	for id, c := range map[string]struct {
+	for id, c := range testsize.SampleMap(map[string]struct {
 		rule  fault.Rule
 		finds string
 		also  string // another check that the defect must fail
@@ -111,7 +112,7 @@ func TestSurveyDefects(t *testing.T) {
 			}
 			return b
 		}}, "correlation_id", ""},
-	} {
+	}, 3) {
 		t.Run(id, func(t *testing.T) {
 			t.Parallel()
 			for other, r := range against(t, Options{Only: []string{"answers"}}, c.rule) {
