@@ -62,17 +62,13 @@ TOOLS := gcc:build-essential javac:openjdk-25-jdk-headless mvn:maven tshark:tsha
 
 # Compiling takes most of the time. For these packages, inlining is half of it, and saves the tests less than that.
 # It also saves allocations, so the packages whose allocations TestGrowth measures keep it.
-LARGE := $(addprefix github.com/kscope/kscope/,client cmd explain mock nested proxy segment view) go net go.yaml.in
-LARGE += $(addprefix github.com/kscope/kscope/internal/,dev diagnosis inspect protocol/refusal protocol/unwritten site survey traffic value)
-LARGE += $(addprefix github.com/,expr-lang modelcontextprotocol parquet-go prometheus spf13)
-# The tests spend so little time in these packages that no optimization pays.
-IDLE := archive crypto/tls crypto/x509 debug net/http vendor google.golang.org $(addprefix golang.org/x/,crypto image net oauth2 text tools)
-IDLE += $(addprefix github.com/,andybalholm aws bufbuild jcmturner rogpeppe segmentio tinylib twmb)
-IDLE += $(addprefix github.com/kscope/kscope/internal/,cli cluster dev/cmd dev/tools records ui testers/demo testers/drill)
+LARGE := archive crypto/tls crypto/x509 debug go net vendor google.golang.org go.yaml.in $(addprefix golang.org/x/,crypto image net oauth2 text)
+LARGE += $(addprefix github.com/kscope/kscope/,client/javaconf cmd explain mock proxy segment view)
+LARGE += $(addprefix github.com/kscope/kscope/internal/,cli cluster dev diagnosis inspect records site survey testers/demo testers/drill traffic ui value)
+LARGE += $(addprefix github.com/,andybalholm aws bufbuild expr-lang jcmturner modelcontextprotocol parquet-go prometheus rogpeppe segmentio spf13 tinylib twmb)
 # Several packages are compiled at once, so further threads for each of them only cost time.
 COMPILE := -dwarf=false -c=1
 GCFLAGS := '-gcflags=all=$(COMPILE)' $(foreach prefix,$(LARGE),'-gcflags=$(prefix)/...=$(COMPILE) -l')
-GCFLAGS += $(foreach prefix,$(IDLE),'-gcflags=$(prefix)/...=$(COMPILE) -l -N')
 
 # These targets have the same flags, so that they share their packages. With -trimpath, the two modules could not.
 # Only the target form runs vet.
