@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/cli/decodecmd"
 	"github.com/kscope/kscope/internal/cli/env"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	markers "github.com/kscope/kscope/internal/dev/testkit/marked"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/dev/testkit/testsize"
@@ -53,7 +54,7 @@ func TestDamageRevealsNothing(t *testing.T) {
 	}
 
 	e, formats := env.New(nil, os.Stdout, os.Stderr), decodecmd.ReadingFormats()
-	(&synth.Recorder{Packets: packets[:len(packets)/2]}).Run(t, c, traffic.Func{Need: traffic.Bodies | traffic.Messages | traffic.Records, Do: func(x *traffic.Event) {
+	feed.Packets(t, c, packets[:len(packets)/2], traffic.Func{Need: traffic.Bodies | traffic.Messages | traffic.Records, Do: func(x *traffic.Event) {
 		format := formats[x.Number%len(formats)]
 		if found := markers.Secret.Find(decodecmd.ExchangeText(e, c, nil, &x.Exchange.Exchange, nil, x.Number, format, false)); found != "" {
 			t.Errorf("exchange %d as %s: %s", x.Number, format, found)

@@ -10,6 +10,7 @@ import (
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/fault"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/dev/testkit/testsize"
 	"github.com/kscope/kscope/internal/diagnosis/report"
@@ -59,7 +60,7 @@ func servePage(t testing.TB, r *synth.Recorder, isLive bool, prepare ...func(*li
 	if err != nil {
 		t.Fatal(err)
 	}
-	add := func(more *synth.Recorder) { more.Run(t, l.codec, report, store) }
+	add := func(more *synth.Recorder) { feed.Packets(t, l.codec, more.Packets, report, store) }
 	store.Live = isLive
 	add(r)
 	v, err := live.NewServer(store, l.site)

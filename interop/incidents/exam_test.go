@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/capture/pcap"
-	"github.com/kscope/kscope/internal/dev/testkit/synth"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/interop/apps"
@@ -32,7 +32,7 @@ func (s *site) exam(t *testing.T) {
 		}
 		g, err := sheet.GradeAll(packets, func(packets []pcap.Packet) ([]byte, error) {
 			r := report.New(codec, codec.Catalog.Latest())
-			(&synth.Recorder{Packets: packets}).Run(t, codec, r)
+			feed.Packets(t, codec, packets, r)
 			var report bytes.Buffer
 			err := finding.WriteJSON(&report, r.Incidents())
 			return report.Bytes(), err

@@ -19,6 +19,7 @@ import (
 	kafka "github.com/kscope/kscope/client"
 	"github.com/kscope/kscope/internal/base/pace"
 	"github.com/kscope/kscope/internal/cluster/quorum"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -83,7 +84,7 @@ func (s *site) look(t *testing.T) *report.Report {
 	tool.Require(t, err)
 	s.packets = append(s.packets, packets...)
 	r := report.New(codec, codec.Catalog.Latest())
-	(&synth.Recorder{Packets: s.packets}).Run(t, codec, r)
+	feed.Packets(t, codec, s.packets, r)
 	return r
 }
 

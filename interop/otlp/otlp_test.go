@@ -14,6 +14,7 @@ import (
 	"go.opentelemetry.io/collector/pdata/ptrace/ptraceotlp"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic/spans"
 	"github.com/kscope/kscope/message"
@@ -96,7 +97,7 @@ func TestCollectorReadsSpans(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.Run(t, codec, e)
+		feed.Packets(t, codec, r.Packets, e)
 		server.Close()
 		if !slices.Equal(c.lines, want) || !strings.HasSuffix(last, "too old\n1 of 4 spans were not delivered\n") {
 			t.Errorf("%s:\n%s\n%s", variables, strings.Join(c.lines, "\n"), last)

@@ -14,7 +14,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/base/pace"
-	"github.com/kscope/kscope/internal/dev/testkit/synth"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
@@ -206,7 +206,7 @@ func (s *site) cures(t *testing.T) {
 	tool.Require(t, err)
 	codec := message.New(catalog.Builtin(), "")
 	report := report.New(codec, codec.Catalog.Latest())
-	(&synth.Recorder{Packets: packets}).Run(t, codec, report)
+	feed.Packets(t, codec, packets, report)
 	found := report.Incidents().Rows()
 	for _, c := range cures {
 		if before := causesOf(found, "before-"+c.cause); !slices.Contains(before, c.cause) {

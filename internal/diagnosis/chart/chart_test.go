@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/scene"
 	"github.com/kscope/kscope/internal/diagnosis/chart"
 	"github.com/kscope/kscope/internal/diagnosis/report"
@@ -20,7 +21,7 @@ func record(t *testing.T, span time.Duration, statements string) *chart.Data {
 	t.Helper()
 	report := report.New(codec, "4.4")
 	report.KeepChart(span)
-	scene.Record(t, codec, statements).Run(t, codec, report)
+	feed.Packets(t, codec, scene.Record(t, codec, statements).Packets, report)
 	return report.Chart()
 }
 

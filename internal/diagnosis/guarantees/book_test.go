@@ -6,8 +6,8 @@ import (
 
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/scene"
-	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -41,7 +41,7 @@ func account(t *testing.T, memory int, packets []pcap.Packet) *guarantees.Book {
 	book := guarantees.New(codec, cluster)
 	book.Memory = memory
 	add := func(e *traffic.Event) { book.Add(e, cluster.Add(e)) }
-	(&synth.Recorder{Packets: packets}).Run(t, codec, traffic.Func{Need: traffic.Bodies | traffic.Messages, Do: add})
+	feed.Packets(t, codec, packets, traffic.Func{Need: traffic.Bodies | traffic.Messages, Do: add})
 	return book
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/state"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/dev/testkit/variant"
@@ -32,7 +33,7 @@ func passAfter(t *testing.T, statements ...string) *check.Pass {
 	c := model.New(codec)
 	q := &check.Pass{Cluster: c, Book: guarantees.New(codec, c), Times: timing.New(c), Codec: codec, Router: model.NewRouter()}
 	r := synth.Recorder{Packets: state.Play(t, codec, strings.Join(statements, "\n"))}
-	q.Summary = r.Run(t, codec, traffic.Func{
+	q.Summary = feed.Packets(t, codec, r.Packets, traffic.Func{
 		Need: traffic.Bodies | traffic.Messages, Do: func(e *traffic.Event) { q.Book.Add(e, c.Add(e)) },
 	})
 	return q

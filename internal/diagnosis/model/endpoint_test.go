@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/capture/tls"
-	"github.com/kscope/kscope/internal/dev/testkit/synth"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -41,7 +41,7 @@ func TestSharedAddress(t *testing.T) {
 		"a a":         "a:9092=1",
 	} {
 		c := model.New(codec)
-		(&synth.Recorder{Packets: packets}).Run(t, codec, decrypted{sink{c}, strings.Fields(names)})
+		feed.Packets(t, codec, packets, decrypted{sink{c}, strings.Fields(names)})
 		var got []string
 		for _, e := range c.Endpoints() {
 			if n := c.NodeAt(e); n != nil {

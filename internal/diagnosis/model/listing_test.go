@@ -11,7 +11,7 @@ import (
 func TestRepeatedListings(t *testing.T) {
 	for _, topics := range []string{"orders=1 clicks=1", "orders=1 many=1500 clicks=1"} {
 		metadata := "\napp metadata " + topics + "\n"
-		c := feed(t, model.New(codec), play(t, "partition orders/0 leader=1 replicas=1,2 isr=1,2\n"+
+		c := ingest(t, model.New(codec), play(t, "partition orders/0 leader=1 replicas=1,2 isr=1,2\n"+
 			"partition clicks/0 leader=1 replicas=1,2 isr=1,2"+metadata+
 			"partition orders/0 replicas=1,3 isr=1"+metadata))
 		orders, clicks := c.Partition(model.Place{Topic: "orders"}), c.Partition(model.Place{Topic: "clicks"})

@@ -49,7 +49,7 @@ func liveHeap() int {
 func heapOf(t *testing.T, memory int, statements string) (heap, size int, evicted map[string]int) {
 	c := model.New(codec)
 	c.Memory = memory
-	feed(t, c, play(t, statements))
+	ingest(t, c, play(t, statements))
 	c.LeaveSource()
 	size, evicted = c.Size(), c.Evicted()
 	with := liveHeap()
@@ -81,7 +81,7 @@ func TestEvictionSparesWhatIsInUse(t *testing.T) {
 	c := model.New(codec)
 	c.Memory = 512 << 10
 	churn := strings.ReplaceAll(growth()["short-lived clients"], "NAME", "")
-	feed(t, c, play(t, `
+	ingest(t, c, play(t, `
 		app metadata
 		app join billing assigned=orders/0
 		idle join idle assigned=other/0
@@ -103,20 +103,20 @@ func TestEvictionSparesWhatIsInUse(t *testing.T) {
 func TestSumsOutlastHistories(t *testing.T) {
 	c := model.New(codec)
 	c.Memory = 512 << 10
-	feed(t, c, play(t, "repeat 1000\napp join took=1s\napp leave\nend"))
+	ingest(t, c, play(t, "repeat 1000\napp join took=1s\napp leave\nend"))
 	check(t, c, `g.RebalanceCount + 1, g.FirstRebalance.At, int(g.Paused.Seconds()) + 1 => 1000 2s 1000`)
 	check(t, c, `len(g.Former) < 1000, len(g.Former) + c.Evicted()["former members"] => true 1000`)
 	check(t, c, `len(g.Rebalances) + c.Evicted()["rebalances"] == g.RebalanceCount => true`)
 }
 
 func TestForgetKeepsWatchingOtherFailures(t *testing.T) {
-	c := feed(t, model.New(codec), play(t, `
+	c := ingest(t, model.New(codec), play(t, `
 		app produce old/0 error=REQUEST_TIMED_OUT
 		wait 10s
 		app produce orders/0 error=REQUEST_TIMED_OUT`))
 	c.Forget(synth.Start.Add(5 * time.Second))
 	check(t, c, "map(fs, [.Topic, .Recovered]) => [[orders false]]")
-	feed(t, c, play(t, "wait 20s\napp produce orders/0"))
+	ingest(t, c, play(t, "wait 20s\napp produce orders/0"))
 	check(t, c, "map(fs, [.Topic, .Recovered]) => [[orders true]]")
 }
 

@@ -9,8 +9,8 @@ import (
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/state"
-	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
@@ -36,9 +36,9 @@ func play(t *testing.T, statements string) []pcap.Packet {
 	return state.Play(t, codec, statements)
 }
 
-func feed(t *testing.T, c *model.Cluster, packets []pcap.Packet) *model.Cluster {
+func ingest(t *testing.T, c *model.Cluster, packets []pcap.Packet) *model.Cluster {
 	t.Helper()
-	(&synth.Recorder{Packets: packets}).Run(t, codec, sink{c})
+	feed.Packets(t, codec, packets, sink{c})
 	return c
 }
 

@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"testing"
 
-	"github.com/kscope/kscope/internal/dev/testkit/synth"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 )
@@ -30,7 +30,7 @@ func TestReaderOfTheLastFetch(t *testing.T) {
 			}
 			e.Number--
 		}
-		(&synth.Recorder{Packets: play(t, statements)}).Run(t, codec, traffic.Func{Need: traffic.Bodies | traffic.Messages, Do: add})
+		feed.Packets(t, codec, play(t, statements), traffic.Func{Need: traffic.Bodies | traffic.Messages, Do: add})
 		if got != want {
 			t.Errorf("%s: %+v, want %+v", statements, got, want)
 		}

@@ -46,7 +46,7 @@ func ask(t *testing.T) *asked {
 
 // round adds a round that begins at a second.
 func (a *asked) round(at int, statements string) *asked {
-	feed(a.t, a.Cluster, play(a.t, fmt.Sprintf("wait %ds\ntool metadata\n%s", at, statements)))
+	ingest(a.t, a.Cluster, play(a.t, fmt.Sprintf("wait %ds\ntool metadata\n%s", at, statements)))
 	a.last.Began, a.last.Ended = state.At(at), a.Now
 	a.EndRound(&a.last)
 	return a
@@ -89,7 +89,7 @@ func TestBacklogIsThatOfAnOffset(t *testing.T) {
 	a := ask(t).round(0, whole).is("u.Backlog() == nil => true")
 	a.backlog = &traffic.Backlog{Offset: 2, Lost: 3}
 	a.round(10, whole).is("u.Lost() => 3")
-	feed(t, a.Cluster, play(t, "wait 20s\ntool committed orders/0=5"))
+	ingest(t, a.Cluster, play(t, "wait 20s\ntool committed orders/0=5"))
 	a.is("u.Lost() => 0")
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/scene"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -13,7 +14,7 @@ import (
 
 func each(t *testing.T, statements string, do func(*traffic.Event)) {
 	t.Helper()
-	scene.Record(t, codec, statements).Run(t, codec, traffic.Func{Need: traffic.Bodies | traffic.Messages, Do: do})
+	feed.Packets(t, codec, scene.Record(t, codec, statements).Packets, traffic.Func{Need: traffic.Bodies | traffic.Messages, Do: do})
 }
 
 func TestRouter(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kscope/kscope/internal/dev/testkit/synth"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/record"
@@ -61,7 +61,7 @@ func TestOnlyAWholeMarkerAborts(t *testing.T) {
 	var added model.Added
 	c, marker := model.New(codec), batchWith(0, record.ControlFlag, abort)
 	add := func(e *traffic.Event) { added = c.Add(e) }
-	(&synth.Recorder{Packets: play(t, "app metadata")}).Run(t, codec, traffic.Func{Need: traffic.Bodies | traffic.Messages, Do: add})
+	feed.Packets(t, codec, play(t, "app metadata"), traffic.Func{Need: traffic.Bodies | traffic.Messages, Do: add})
 	if !added.IsAbort(marker) {
 		t.Error("the marker does not abort")
 	}
@@ -83,7 +83,7 @@ func TestOnlyWholeBatchesFollowAMarker(t *testing.T) {
 	binary.BigEndian.PutUint32(empty[record.LengthAt:], 1<<32-record.LogOverhead)
 	for name, rest := range map[string][]byte{"a part": next[:len(next)-1], "no batch": []byte(strings.Repeat("x", 100)), "a size of 0": empty} {
 		data := slices.Concat(batchWith(0, 0, "key"), batchWith(1, record.ControlFlag, "\x00\x00\x00\x01"), rest)
-		c := feed(t, model.New(codec), play(t, fmt.Sprintf(fetch, base64.StdEncoding.EncodeToString(data))))
+		c := ingest(t, model.New(codec), play(t, fmt.Sprintf(fetch, base64.StdEncoding.EncodeToString(data))))
 		t.Run(name, func(t *testing.T) { check(t, c, "unread(u, 0), unread(u, 1) => 0 2") })
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/message"
@@ -36,7 +37,7 @@ func TestEncrypted(t *testing.T) {
 	hung.Close()
 
 	diagnosis := report.New(codec, codec.Catalog.Latest())
-	r.Run(t, codec, diagnosis)
+	feed.Packets(t, codec, r.Packets, diagnosis)
 	e := diagnosis.Encrypted()
 	if e == nil || !strings.Contains(e.Title, "21 connections") || len(e.Table.Rows) != 15 {
 		t.Fatalf("got %+v", e)

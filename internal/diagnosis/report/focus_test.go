@@ -8,9 +8,9 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/forest"
 	"github.com/kscope/kscope/internal/dev/testkit/state"
-	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/incident"
 	"github.com/kscope/kscope/internal/traffic"
@@ -31,7 +31,7 @@ func focusedOn(t *testing.T, o Focus, statements string) *Report {
 	t.Helper()
 	r := New(codec, codec.Catalog.Latest())
 	r.SetFocus(o)
-	(&synth.Recorder{Packets: state.Play(t, codec, statements)}).Run(t, codec, r)
+	feed.Packets(t, codec, state.Play(t, codec, statements), r)
 	return r
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/internal/base/omitted"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/state"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -19,7 +20,7 @@ func polled(t *testing.T, cluster string, rounds int, round string, prepare func
 	d := asking(r)
 	prepare(d)
 	script := fmt.Sprintf("%s\nrepeat %d every 5s as i\ntool call ListGroups@4\n%s\nend", cluster, rounds, round)
-	(&synth.Recorder{Packets: state.Play(t, codec, script)}).Run(t, codec, d)
+	feed.Packets(t, codec, state.Play(t, codec, script), d)
 	noteCases(t, r.Incidents().Rows())
 	var lines []string
 	for _, in := range r.Incidents() {

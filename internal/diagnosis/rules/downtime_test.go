@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/internal/base/omitted"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	scenes "github.com/kscope/kscope/internal/dev/testkit/scene"
 	"github.com/kscope/kscope/internal/dev/testkit/state"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
@@ -44,7 +45,7 @@ func headsAfter(t *testing.T, rules string, change func(*doctor)) string {
 	d := asking(r, `{"Topics":null,"Groups":null}`)
 	d.Topics = nil
 	change(d)
-	(&synth.Recorder{Packets: state.Play(t, codec, healthyRounds)}).Run(t, codec, d)
+	feed.Packets(t, codec, state.Play(t, codec, healthyRounds), d)
 	rows := r.Incidents().Rows()
 	noteCases(t, rows)
 	var lines []string
@@ -149,7 +150,7 @@ repeat 12 every 5s as i
 end
 `
 	r := newReport()
-	(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, asking(r))
+	feed.Packets(t, codec, state.Play(t, codec, rounds), asking(r))
 	if got := scenes.Format(r.Incidents().Rows()); !strings.Contains(got, "Brokers 2 and 3 were down, and orders/0 was offline") {
 		t.Errorf("got\n%s", got)
 	}
@@ -275,7 +276,7 @@ end
 `
 	for second, want := range map[int]bool{60: false, 300: true} {
 		r := newReport()
-		(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, asking(r))
+		feed.Packets(t, codec, state.Play(t, codec, rounds), asking(r))
 		h := pastCase{back: []int{2, 2}}.history()
 		shift(h, synth.Start.Add(time.Duration(second-1000)*time.Second).Sub(pastHour))
 		last := &traffic.Round{Began: h.To, Ended: h.To, History: h, Backlog: func(string, int32, int64) *traffic.Backlog { return nil }}
@@ -317,7 +318,7 @@ end
 		d := asking(r)
 		d.Past = &traffic.History{From: synth.Start.Add(-time.Hour), To: synth.Start, Background: true}
 		d.Past.Downtime = &traffic.Downtime{Logged: d.Past.From.UnixMilli(), Absences: []traffic.Absence{{Interval: before(seconds, 0), Node: 9}}}
-		(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, d)
+		feed.Packets(t, codec, state.Play(t, codec, rounds), d)
 		rows := r.Incidents().Rows()
 		noteCases(t, rows)
 		i := slices.IndexFunc(rows, func(f finding.Row) bool { return f.Rule == "open-transaction" })
@@ -343,7 +344,7 @@ end
 		want        string
 	}{{100, 130, "node-down"}, {10, 130, ""}, {160, 190, ""}, {60, 190, ""}} {
 		r := newReport()
-		(&synth.Recorder{Packets: state.Play(t, codec, fmt.Sprintf(rounds, c.now/5, c.begins))}).Run(t, codec, asking(r))
+		feed.Packets(t, codec, state.Play(t, codec, fmt.Sprintf(rounds, c.now/5, c.begins)), asking(r))
 		rows := r.Incidents().Rows()
 		noteCases(t, rows)
 		i := slices.IndexFunc(rows, func(f finding.Row) bool { return f.Rule == "long-rebalance" })

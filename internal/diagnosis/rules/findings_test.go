@@ -8,6 +8,7 @@ import (
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/base/lists"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/message"
@@ -18,7 +19,7 @@ var codec = message.New(catalog.Builtin(), "")
 // findingsOf returns the findings in recorded traffic.
 func findingsOf(t *testing.T, r *synth.Recorder) []finding.Row {
 	found := newReport()
-	r.Run(t, codec, found)
+	feed.Packets(t, codec, r.Packets, found)
 	return found.Incidents().Rows()
 }
 

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	scenes "github.com/kscope/kscope/internal/dev/testkit/scene"
 	"github.com/kscope/kscope/internal/dev/testkit/state"
-	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 )
@@ -69,7 +69,7 @@ repeat 15 every 2s
 end`
 	for backlog, want := range map[string]string{`"Method":"fetch",` + sample: "stalled", `"Method":"fetch"`: ""} {
 		r := newReport()
-		(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, asking(r, `{"Backlog":{`+backlog+`}}`))
+		feed.Packets(t, codec, state.Play(t, codec, rounds), asking(r, `{"Backlog":{`+backlog+`}}`))
 		if got := r.Groups()[0].Partitions[0].Trend; got != want {
 			t.Errorf("%s: got %q, want %q", backlog, got, want)
 		}
@@ -85,7 +85,7 @@ repeat 10 every 2s as i
   tool offsets orders/0={{i < 2 ? 7 : (i < 8 ? 8 : 10)}}
 end`
 	r := newReport()
-	(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, asking(r, `{"Backlog":{"Method":"fetch","First":8,"Records":1,"Read":10}}`))
+	feed.Packets(t, codec, state.Play(t, codec, rounds), asking(r, `{"Backlog":{"Method":"fetch","First":8,"Records":1,"Read":10}}`))
 	if wait := r.Groups()[0].Flows[0].Wait; wait > 5*time.Second {
 		t.Errorf("the record of the last seconds has waited for %v", wait)
 	}
@@ -113,7 +113,7 @@ func TestStatusHasDeletedRecords(t *testing.T) {
   tool offsets orders/0=17
 end`
 	r := newReport()
-	(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, asking(r, `{"Backlog":{"Method":"fetch","Read":17,"Lost":10}}`))
+	feed.Packets(t, codec, state.Play(t, codec, rounds), asking(r, `{"Backlog":{"Method":"fetch","Read":17,"Lost":10}}`))
 	g := r.Groups()[0]
 	if got, want := g.Status.String(), "keeps up (but up to 10 records were deleted unread)"; got != want || g.Partitions[0].Status.Text != "" {
 		t.Errorf("got %q and %q for the partition, want %q and nothing", got, g.Partitions[0].Status, want)
@@ -128,7 +128,7 @@ repeat 3 every 5s as i
   tool committed orders/0=7
 end`
 	r := newReport()
-	(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, r)
+	feed.Packets(t, codec, state.Play(t, codec, rounds), r)
 	r.Inspect(func(c *model.Cluster) { c.Groups()[0].Status.Emptied = state.At(0) })
 	state.Check(t, reportNames(r), `says("no-members", "last member left at 12:00:00") => true`, t.Name())
 }
@@ -146,7 +146,7 @@ repeat 5 as k
   end
 end`
 	d := asking(newReport(), `{"Watch":17,"Backlog":{"Method":"fetch","Every":120}}`)
-	(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, d)
+	feed.Packets(t, codec, state.Play(t, codec, rounds), d)
 	if got, want := strings.Join(d.events, ", "), "begin commit-short, end commit-short"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

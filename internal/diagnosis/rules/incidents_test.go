@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	scenes "github.com/kscope/kscope/internal/dev/testkit/scene"
-	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/dev/testkit/testsize"
 	"github.com/kscope/kscope/internal/diagnosis/check"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -73,7 +73,7 @@ func TestTimeline(t *testing.T) {
 	s.wait(time.Second)
 	late.enter(2, true, "1")
 	r := report.New(codec, "4.4")
-	s.r.Run(t, codec, r)
+	feed.Packets(t, codec, s.r.Packets, r)
 	var got []string
 	for _, m := range r.Timeline() {
 		if m.Kind != "finding" {
@@ -156,7 +156,7 @@ func TestWindow(t *testing.T) {
 	s, r := newScene(t), report.New(codec, "4.4")
 	r.Window = time.Minute
 	s.write(0, -1, 10, batchOf("", "k=v"))
-	s.r.Run(t, codec, r)
+	feed.Packets(t, codec, s.r.Packets, r)
 	if len(r.Incidents().Rows()) == 0 {
 		t.Fatal("no finding")
 	}
@@ -174,8 +174,8 @@ func TestOrderOfRulesDoesNotMatter(t *testing.T) {
 		}
 		packets, _ := trafficOf(t, rule.Name, true)
 		r, backwards := newReport(), reportOf(reversed...)
-		(&synth.Recorder{Packets: packets}).Run(t, codec, r)
-		(&synth.Recorder{Packets: packets}).Run(t, codec, backwards)
+		feed.Packets(t, codec, packets, r)
+		feed.Packets(t, codec, packets, backwards)
 		if got, want := scenes.Format(backwards.Incidents().Rows()), scenes.Format(r.Incidents().Rows()); got != want {
 			t.Errorf("%s:\n%swant:\n%s", rule.Name, got, want)
 		}
@@ -189,7 +189,7 @@ func TestPanicOfARule(t *testing.T) {
 	}}
 	s, r := newScene(t), reportOf(append([]*check.Rule{broken}, sharedRules...)...)
 	s.write(0, -1, 10, batchOf("", "k=v"))
-	s.r.Run(t, codec, r)
+	feed.Packets(t, codec, s.r.Packets, r)
 	if all := r.Incidents().Rows(); all[0].Rule != "message-too-large" || strings.Contains(scenes.Format(all), "half a finding") {
 		t.Errorf("findings:\n%s", scenes.Format(all))
 	}

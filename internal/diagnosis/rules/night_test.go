@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/state"
-	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -115,7 +115,7 @@ func (n night) findings(t *testing.T) []finding.Row {
 	r := newReport()
 	statements := strings.ReplaceAll(cmp.Or(n.present, "tool metadata orders=2"), " | ", "\n")
 	d := asking(r, `{"Groups":null,"Topics":null}`)
-	(&synth.Recorder{Packets: state.Play(t, codec, statements)}).Run(t, codec, d)
+	feed.Packets(t, codec, state.Play(t, codec, statements), d)
 	r.Inspect(func(present *model.Cluster) {
 		for i := range n.crowd {
 			present.ReplayGroup(fmt.Sprint("other-", i))

@@ -16,6 +16,7 @@ import (
 
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/dev/testkit/testsize"
 	"github.com/kscope/kscope/internal/diagnosis/cause"
@@ -102,7 +103,7 @@ func checkOutputs(t *testing.T, rule report.Description) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	(&synth.Recorder{Packets: packets}).Run(t, codec, report, tables, store)
+	feed.Packets(t, codec, packets, report, tables, store)
 	var text, ticket strings.Builder
 	p := finding.NewPrinter(&text, view.Options{})
 	p.Incidents(report.Incidents())

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/state"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/dev/testkit/testsize"
@@ -29,7 +30,7 @@ func redacted(t *testing.T, packets []pcap.Packet) (all []pcap.Packet) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	(&synth.Recorder{Packets: packets}).Run(t, codec, out)
+	feed.Packets(t, codec, packets, out)
 	data, _ := os.ReadFile(name)
 	r, err := pcap.NewReader(bytes.NewReader(data))
 	if err != nil {
@@ -146,7 +147,7 @@ func TestMalformed(t *testing.T) {
 	for _, packets := range [][]pcap.Packet{s.r.Packets, redacted(t, s.r.Packets)} {
 		var results []string
 		r := report.New(codec, "4.4")
-		summary := (&synth.Recorder{Packets: packets}).Run(t, codec, r, traffic.Func{Need: traffic.Bodies, Do: func(e *traffic.Event) {
+		summary := feed.Packets(t, codec, packets, r, traffic.Func{Need: traffic.Bodies, Do: func(e *traffic.Event) {
 			results = append(results, e.Result())
 		}})
 		if want := []string{row.MalformedResponse, "waited for data"}; !slices.Equal(results, want) {
@@ -187,7 +188,7 @@ func TestBrokenFrames(t *testing.T) {
 		s.hangUp()
 		result, r := "", report.New(codec, "4.4")
 		last := traffic.Func{Need: traffic.Bodies, Do: func(e *traffic.Event) { result = e.Result() }}
-		(&synth.Recorder{Packets: synth.Snap(s.r.Packets, test.snap)}).Run(t, codec, r, last)
+		feed.Packets(t, codec, synth.Snap(s.r.Packets, test.snap), r, last)
 		if got := outline(r.Incidents().Rows()); result != test.result || got != test.findings {
 			t.Errorf("%q: %q and %q, want %q and %q", test.response, result, got, test.result, test.findings)
 		}

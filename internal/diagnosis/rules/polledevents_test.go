@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/state"
-	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/groupevents"
 )
 
@@ -24,7 +24,7 @@ end
 // watchOf returns the lines of a watch, and the history of billing at its end.
 func watchOf(t *testing.T, phases ...string) (lines, history string) {
 	d := asking(newReport(), `{"Watch":60,"Backlog":{"Method":"fetch","Every":1}}`)
-	(&synth.Recorder{Packets: state.Play(t, codec, "partition orders/0\n"+strings.Join(phases, "wait 5s\n"))}).Run(t, codec, d)
+	feed.Packets(t, codec, state.Play(t, codec, "partition orders/0\n"+strings.Join(phases, "wait 5s\n")), d)
 	var texts []string
 	for _, l := range groupevents.Summarize(d.Report.Groups()[0].Events) {
 		texts = append(texts, l.Bound.Moment(string(l.Kind)))
@@ -60,7 +60,7 @@ func TestDeclineOutlastsAPollWithoutATrend(t *testing.T) {
 		rounds += "wait 15s\n" + polls(1, "app=orders/0", 15*i, fmt.Sprint(committed))
 	}
 	d := asking(newReport(), `{"Watch":60,"Backlog":{"Method":"fetch","Every":1}}`)
-	(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, d)
+	feed.Packets(t, codec, state.Play(t, codec, rounds), d)
 	if got, want := strings.Join(d.changes, ", "), "warning lag-growing"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/recorded"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -50,7 +51,7 @@ func warningsAbout(t *testing.T, session string, pause time.Duration) string {
 		}
 	}
 	r := report.New(c, c.Catalog.Latest())
-	packets.Run(t, c, r)
+	feed.Packets(t, c, packets.Packets, r)
 	var lines []string
 	urgent, _ := finding.Urgent(r.Incidents())
 	for _, in := range urgent {

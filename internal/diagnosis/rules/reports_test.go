@@ -13,9 +13,9 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/internal/base/omitted"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	scenes "github.com/kscope/kscope/internal/dev/testkit/scene"
 	"github.com/kscope/kscope/internal/dev/testkit/state"
-	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/traffic"
@@ -39,7 +39,7 @@ func reportAbout(t *testing.T, s state.State) *report.Report {
 	if s.Cluster.Asked {
 		sink = asking(r, s.Given...)
 	}
-	(&synth.Recorder{Packets: s.Packets}).Run(t, codec, sink)
+	feed.Packets(t, codec, s.Packets, sink)
 	t.Cleanup(func() { // a rule that panics has no findings, which many tests expect
 		if err := r.Err(); err != nil {
 			t.Error(err)
@@ -106,7 +106,7 @@ func reportOn(t *testing.T, statements string, asked bool, s traffic.Summary) *r
 	if asked {
 		sink = asking(r)
 	}
-	(&synth.Recorder{Packets: state.Play(t, codec, statements)}).Run(t, codec, sink)
+	feed.Packets(t, codec, state.Play(t, codec, statements), sink)
 	if err := r.Tick(&s); err != nil {
 		t.Fatal(err)
 	}
@@ -199,9 +199,9 @@ func TestWindowForgetsCounts(t *testing.T) {
 	for window, want := range map[time.Duration]string{0: "2", time.Minute: "1"} {
 		r := newReport()
 		r.Window = window
-		(&synth.Recorder{Packets: packets}).Run(t, codec, r)
+		feed.Packets(t, codec, packets, r)
 		_ = r.Tick(&traffic.Summary{Now: state.At(300)}) // it has no errors
-		(&synth.Recorder{Packets: state.Play(t, codec, "wait 5m\napp produce orders/0 throttle=1s")}).Run(t, codec, r)
+		feed.Packets(t, codec, state.Play(t, codec, "wait 5m\napp produce orders/0 throttle=1s"), r)
 		state.Check(t, reportNames(r), `of("throttled")[0].Count => `+want, window.String())
 	}
 }
@@ -215,7 +215,7 @@ func TestCommandsNeedASourceThatTheyCanRead(t *testing.T) {
 	}{{"a.pcap", traffic.Everything, "1"}, {"\xff.pcap", traffic.Everything, "0"}, {"tables", traffic.Bodies, "0"}} {
 		r := newReport()
 		r.Source = []string{test.source}
-		(&synth.Recorder{Packets: packets}).Run(t, codec, r)
+		feed.Packets(t, codec, packets, r)
 		r.Adapt(test.provided)
 		state.Check(t, reportNames(r), `len(of("message-too-large")[0].Commands) => `+test.want, test.source)
 	}
@@ -223,7 +223,7 @@ func TestCommandsNeedASourceThatTheyCanRead(t *testing.T) {
 
 func TestRowsCanFollowMessages(t *testing.T) {
 	r, packets := newReport(), state.Play(t, codec, "app produce orders/0 throttle=1s\napp produce orders/0 throttle=1s")
-	(&synth.Recorder{Packets: packets}).Run(t, codec, traffic.Func{Need: r.Needs(), Do: func(e *traffic.Event) {
+	feed.Packets(t, codec, packets, traffic.Func{Need: r.Needs(), Do: func(e *traffic.Event) {
 		if messages := e.Exchange; e.Number == 2 {
 			e.Exchange = nil
 			defer func() { e.Exchange = messages }()

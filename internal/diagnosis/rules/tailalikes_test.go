@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/state"
-	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/dev/testkit/variant"
 	"github.com/kscope/kscope/internal/diagnosis/model"
 	"github.com/kscope/kscope/internal/traffic"
@@ -90,7 +90,7 @@ func TestQuotaOfAUserIsAGuessUnlessItNamesTheClient(t *testing.T) {
 	} {
 		r := newReport()
 		sink := asking(r, `{"Backlog":{"Method":"fetch","OffsetBytes":100}}`)
-		(&synth.Recorder{Packets: state.Play(t, codec, rounds)}).Run(t, codec, sink)
+		feed.Packets(t, codec, state.Play(t, codec, rounds), sink)
 		r.Inspect(func(c *model.Cluster) { c.Quotas = quotas })
 		state.Check(t, reportNames(r), question, t.Name())
 	}

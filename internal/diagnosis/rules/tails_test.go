@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/state"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
@@ -396,7 +397,7 @@ func (c tailCase) report(t *testing.T) *report.Report {
 		s.Topics = nil
 	}
 	text := fmt.Sprintf("let start = %d"+tailRounds, synth.Start.UnixMilli(), c.before, c.each)
-	(&synth.Recorder{Packets: state.Play(t, codec, strings.ReplaceAll(text, " | ", "\n"))}).Run(t, codec, s)
+	feed.Packets(t, codec, state.Play(t, codec, strings.ReplaceAll(text, " | ", "\n")), s)
 	return r
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/scene"
 	"github.com/kscope/kscope/internal/dev/testkit/state"
 	"github.com/kscope/kscope/internal/diagnosis/model"
@@ -136,7 +137,7 @@ func TestOverlap(t *testing.T) {
 func TestConnectionOutlivesItsEvictedParties(t *testing.T) {
 	c := model.New(codec)
 	a := timing.New(c)
-	scene.Record(t, codec, "app metadata\napp metadata").Run(t, codec, traffic.Func{Need: traffic.Bodies | traffic.Messages, Do: func(e *traffic.Event) {
+	feed.Packets(t, codec, scene.Record(t, codec, "app metadata\napp metadata").Packets, traffic.Func{Need: traffic.Bodies | traffic.Messages, Do: func(e *traffic.Event) {
 		a.Add(e, timing.SenderOf(e, c.Add(e)))
 		for i := 0; e.Number == 1 && i < 20_000; i++ {
 			a.Observed(&capture.Interval{Conn: &capture.Conn{Number: 100 + i, Broker: netip.AddrPortFrom(netip.IPv6Loopback(), uint16(i))}})

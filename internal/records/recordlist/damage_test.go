@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/scene"
-	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/records/recordlist"
@@ -91,7 +91,7 @@ func play(t *testing.T, c *scene.Case) (found []finding.Row, records []listed, n
 	report, decoder := report.New(codec, "4.4"), content.NewDecoder(codec, nil, false)
 	list := recordlist.NewList(&out, codec, recordlist.ListOptions{Format: recordlist.Format{Decoder: decoder, Output: recordlist.JSON}})
 	borrower := recordlist.NewList(&borrowed, codec, recordlist.ListOptions{Format: recordlist.Format{Decoder: decoder, Output: recordlist.JSON}, Options: recordlist.Options{Diagnosis: report}})
-	(&synth.Recorder{Packets: capture.Packets}).Run(t, codec, report, list, borrower)
+	feed.Packets(t, codec, capture.Packets, report, list, borrower)
 	if out.String() != borrowed.String() {
 		t.Errorf("%s: with the model of the report, the list is\n%swant\n%s", c.Place, &borrowed, &out)
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/records/recordlist"
 	"github.com/kscope/kscope/internal/traffic"
@@ -84,7 +85,7 @@ func (s *shop) list(filter string, o recordlist.ListOptions) (*recordlist.List, 
 	}
 	var b strings.Builder
 	l := recordlist.NewList(&b, codec, o)
-	s.Run(s.t, codec, l)
+	feed.Packets(s.t, codec, s.Packets, l)
 	return l, times.ReplaceAllString(b.String(), "")
 }
 
@@ -321,7 +322,7 @@ func TestDelays(t *testing.T) {
 	}
 	acknowledge(checkout, 0, 3)
 	var d recordlist.Delays
-	s.Run(t, codec, traffic.Func{Need: traffic.Bodies, Do: d.Add})
+	feed.Packets(t, codec, s.Packets, traffic.Func{Need: traffic.Bodies, Do: d.Add})
 	var got []string
 	for _, x := range d.All() {
 		got = append(got, fmt.Sprint(x.Topic, " ", x.Group, " ", x.Count, x.Min > 0))

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/records/recordlist"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/value/content"
@@ -64,7 +65,7 @@ func TestLiveRecordWaitsForItsCommit(t *testing.T) {
 	produce(s.client("plain"), 0, 6, batch(0, "", "b"))
 	checkout.Call("EndTxn", 3, endTxn, `{}`)
 	var b strings.Builder
-	s.Run(t, codec, ticking{recordlist.NewList(&b, codec, keysInCSV(t))})
+	feed.Packets(t, codec, s.Packets, ticking{recordlist.NewList(&b, codec, keysInCSV(t))})
 	if got := b.String(); got != "key\nb\na\n" {
 		t.Errorf("got %q", got)
 	}

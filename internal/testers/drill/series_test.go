@@ -11,6 +11,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/scene"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/report"
@@ -138,7 +139,7 @@ func checkVerdict(t *testing.T, codec *message.Codec, statements string, want []
 		names = append(names, strings.Fields(line)[0])
 	}
 	s := newStage(t, codec, names)
-	scene.Record(t, codec, statements).Run(t, codec, wire{s})
+	feed.Packets(t, codec, scene.Record(t, codec, statements).Packets, wire{s})
 	v := s.series.Verdict(nil)
 	if len(v.Results) != len(want) || !s.hasEnded {
 		t.Fatalf("%d results; ended: %t; %q", len(v.Results), s.hasEnded, v.Blind)

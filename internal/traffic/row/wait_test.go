@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
@@ -18,7 +19,7 @@ func values[T any](t *testing.T, record func(*synth.Recorder, *synth.App), of fu
 	c := message.New(catalog.Builtin(), "")
 	r := &synth.Recorder{}
 	record(r, r.App(t, c, "app", "10.0.0.5:50001", "10.0.0.9:9092"))
-	r.Run(t, c, traffic.Func{Need: traffic.Bodies, Do: func(e *traffic.Event) { all = append(all, of(e)) }})
+	feed.Packets(t, c, r.Packets, traffic.Func{Need: traffic.Bodies, Do: func(e *traffic.Event) { all = append(all, of(e)) }})
 	return all
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/exchange"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/marked"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
@@ -54,7 +55,7 @@ func FuzzRedact(f *testing.F) {
 	f.Fuzz(func(t *testing.T, input []byte) {
 		var file bytes.Buffer
 		w, _ := capture.NewWriter(&file, "")
-		steps(input).Run(t, codec, traffic.Func{Need: traffic.Bodies | traffic.Messages | traffic.Records, Do: func(e *traffic.Event) {
+		feed.Packets(t, codec, steps(input).Packets, traffic.Func{Need: traffic.Bodies | traffic.Messages | traffic.Records, Do: func(e *traffic.Event) {
 			x, before := *e.Exchange, e.Exchange.Clone()
 			x.Exchange = *redactor.Redact(&x.Exchange)
 			if !bytes.Equal(before.Request.Frame, e.Exchange.Request.Frame) || !bytes.Equal(before.Response.Frame, e.Exchange.Response.Frame) {

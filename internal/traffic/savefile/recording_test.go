@@ -17,6 +17,7 @@ import (
 	"github.com/kscope/kscope/capture/tls"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/base/file/atomicfile"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/packet"
@@ -72,7 +73,7 @@ func TestRotation(t *testing.T) {
 	for _, size := range []int64{1, 700, 1500} {
 		name := filepath.Join(t.TempDir(), "trace.pcapng")
 		var want []string
-		overlapping(t, 6).Run(t, codec, describe(&want), create(t, name, savefile.Options{Size: size}))
+		feed.Packets(t, codec, overlapping(t, 6).Packets, describe(&want), create(t, name, savefile.Options{Size: size}))
 		names := savefile.Series(name)
 		if got := exchanges(t, names...); !slices.Equal(got, want) || len(names) < 3 {
 			t.Errorf("%d files of %d bytes together:\n%q, want\n%q", len(names), size, got, want)
@@ -93,7 +94,7 @@ func TestKeep(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"1 6 7", "1 12 13"} { // the second run continues the first
-		overlapping(t, 2).Run(t, codec, create(t, name, savefile.Options{Size: 1, Keep: 2}))
+		feed.Packets(t, codec, overlapping(t, 2).Packets, create(t, name, savefile.Options{Size: 1, Keep: 2}))
 		if got := strings.ReplaceAll(strings.Join(savefile.Series(name), " "), name, ""); got != want {
 			t.Errorf("files %s, want %s", got, want)
 		}
@@ -107,7 +108,7 @@ func TestLiveFileGrows(t *testing.T) {
 		t.Errorf("%q at the start", got)
 	}
 	n := 0
-	overlapping(t, 1).Run(t, codec, r, traffic.Func{Need: traffic.Heads, Do: func(*traffic.Event) {
+	feed.Packets(t, codec, overlapping(t, 1).Packets, r, traffic.Func{Need: traffic.Heads, Do: func(*traffic.Event) {
 		n++
 		if r.Tick(nil) != nil || len(exchanges(t, name)) != n {
 			t.Errorf("exchange %d is not in the file", n)
@@ -125,14 +126,14 @@ func TestSecondWriter(t *testing.T) {
 				t.Errorf("%+v after %+v: %v", second, first, err)
 			}
 		}
-		overlapping(t, 1).Run(t, codec, r)
+		feed.Packets(t, codec, overlapping(t, 1).Packets, r)
 		if got := exchanges(t, savefile.Series(name)...); len(got) != 3 {
 			t.Errorf("%+v: %q", first, got)
 		}
 	}
 	name := filepath.Join(t.TempDir(), "trace.pcapng")
 	late := create(t, name, savefile.Options{})
-	overlapping(t, 1).Run(t, codec, create(t, name, savefile.Options{}))
+	feed.Packets(t, codec, overlapping(t, 1).Packets, create(t, name, savefile.Options{}))
 	if err := late.Close(&traffic.Summary{}); err == nil || len(exchanges(t, name)) != 3 {
 		t.Errorf("the later writer has replaced the file: %v", err)
 	}
@@ -143,7 +144,7 @@ func TestFailedSource(t *testing.T) {
 	for _, o := range []savefile.Options{{Live: true}, {Size: 100, Keep: 1}, {}} {
 		dir := t.TempDir()
 		old := filepath.Join(dir, "old")
-		overlapping(t, 1).Run(t, codec, create(t, old, savefile.Options{}))
+		feed.Packets(t, codec, overlapping(t, 1).Packets, create(t, old, savefile.Options{}))
 		before, _ := os.ReadFile(old)
 		for _, name := range []string{old, filepath.Join(dir, "new")} {
 			if err := create(t, name, o).Close(&traffic.Summary{Err: io.ErrUnexpectedEOF}); err != nil {
@@ -162,7 +163,7 @@ func TestRestart(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "trace.pcapng")
 	var kept []string
 	for _, rounds := range []int{1, 0, 2, 3} {
-		overlapping(t, rounds).Run(t, codec, create(t, name, savefile.Options{Live: true, Kept: func(name string) { kept = append(kept, filepath.Base(name)) }}))
+		feed.Packets(t, codec, overlapping(t, rounds).Packets, create(t, name, savefile.Options{Live: true, Kept: func(name string) { kept = append(kept, filepath.Base(name)) }}))
 	}
 	if want := []string{"trace.pcapng.~1~", "trace.pcapng.~2~"}; !slices.Equal(kept, want) {
 		t.Errorf("kept %q, want %q", kept, want)
@@ -186,7 +187,7 @@ func TestWithOriginal(t *testing.T) {
 			t.Fatal(err)
 		}
 		var want []string
-		(&synth.Recorder{Packets: all[start:]}).Run(t, codec, describe(&want), create(t, name, savefile.Options{}))
+		feed.Packets(t, codec, all[start:], describe(&want), create(t, name, savefile.Options{}))
 		for _, names := range [][]string{{original, name}, {name, original}} {
 			if got := exchanges(t, names...); !slices.Equal(got, want) || len(want) != 12 {
 				t.Errorf("from packet %d on, %q:\n%q, want\n%q", start, names, got, want)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/savefile"
 )
@@ -27,7 +28,7 @@ func must(t *testing.T, err error) {
 
 func TestRestartsWithoutTraffic(t *testing.T) {
 	name, o := filepath.Join(t.TempDir(), "t"), savefile.Options{Live: true, Size: 1 << 20, Keep: 1}
-	overlapping(t, 1).Run(t, codec, create(t, name, o))
+	feed.Packets(t, codec, overlapping(t, 1).Packets, create(t, name, o))
 	for range 3 {
 		r := create(t, name, o)
 		last := savefile.Series(name)[1]
@@ -45,13 +46,13 @@ func TestRestartsWithoutTraffic(t *testing.T) {
 
 func TestOtherRecordingsStay(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "broker1")
-	overlapping(t, 1).Run(t, codec, create(t, name, savefile.Options{Size: 1 << 20}))
-	overlapping(t, 1).Run(t, codec, create(t, name+"1", savefile.Options{})) // also the header of earlier releases
-	overlapping(t, 1).Run(t, codec, create(t, name+"2", savefile.Options{Size: 1 << 20}))
+	feed.Packets(t, codec, overlapping(t, 1).Packets, create(t, name, savefile.Options{Size: 1 << 20}))
+	feed.Packets(t, codec, overlapping(t, 1).Packets, create(t, name+"1", savefile.Options{})) // also the header of earlier releases
+	feed.Packets(t, codec, overlapping(t, 1).Packets, create(t, name+"2", savefile.Options{Size: 1 << 20}))
 	first, err := os.ReadFile(name)
 	must(t, errors.Join(err, os.WriteFile(name+"3", first, 0o600)))
 	var notes string
-	overlapping(t, 1).Run(t, codec, create(t, name, savefile.Options{Size: 1, Keep: 1, Note: func(text string) { notes += text }}))
+	feed.Packets(t, codec, overlapping(t, 1).Packets, create(t, name, savefile.Options{Size: 1, Keep: 1, Note: func(text string) { notes += text }}))
 	if got := numbers(name); got != "1 2 3 6" || !strings.Contains(notes, "3 captures") {
 		t.Errorf("files %s, notes %q", got, notes)
 	}
@@ -71,7 +72,7 @@ func TestRemovedFile(t *testing.T) {
 	var notes string
 	r = create(t, name, savefile.Options{Live: true, Size: 1 << 20, Note: func(text string) { notes += text }})
 	must(t, errors.Join(os.Remove(name), r.Tick(nil)))
-	overlapping(t, 1).Run(t, codec, r)
+	feed.Packets(t, codec, overlapping(t, 1).Packets, r)
 	if got := exchanges(t, name+"1"); len(got) != 3 || strings.Count(notes, "was removed") != 1 {
 		t.Errorf("%q, notes %q", got, notes)
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/spans"
@@ -66,7 +67,7 @@ func (r *run) send(t *testing.T) (requests, warnings string) {
 	app := recorder.App(t, codec, "shop", "10.0.0.5:50001", "10.0.0.9:9092")
 	app.Call("Produce", 9, `{"acks":1,"topicData":[{"name":"orders","partitionData":[{"index":0,"records":[{"records":[`+strings.Join(records, ",")+`]}]}]}]}`,
 		`{"responses":[{"name":"orders","partitionResponses":[{"index":0,"errorCode":6}]}]}`)
-	recorder.Run(t, codec, e, traffic.Func{Do: func(*traffic.Event) {
+	feed.Packets(t, codec, recorder.Packets, e, traffic.Func{Do: func(*traffic.Event) {
 		if r.produced != nil {
 			r.produced()
 		}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/dev/testkit/testsize"
 	"github.com/kscope/kscope/internal/traffic"
@@ -58,7 +59,7 @@ func contents(dir string) (string, error) {
 
 // tableFiles writes a small folder, and returns the names and contents of its files.
 func tableFiles(t testing.TB, dir string) (names []string, data [][]byte) {
-	produced(t, "shop", 20).Run(t, codec, openTables(t, dir))
+	feed.Packets(t, codec, produced(t, "shop", 20).Packets, openTables(t, dir))
 	names, _ = filepath.Glob(filepath.Join(dir, "*/*/*/*.parquet"))
 	for _, name := range names {
 		b, err := os.ReadFile(name)
@@ -123,7 +124,7 @@ func TestSameBeginning(t *testing.T) {
 		total        int
 	}{{"a", "", 4}, {"b", "count twice", 8}, {"b", "4 exchanges are in " + dir + " already", 8}} {
 		w := openTables(t, dir)
-		produced(t, test.client, 3).Run(t, codec, w)
+		feed.Packets(t, codec, produced(t, test.client, 3).Packets, w)
 		text, err := contents(dir)
 		notes := strings.Join(w.Notes(), "\n")
 		if err != nil || strings.Count(text, "\n") != test.total || !strings.Contains(notes, test.note) || test.note == "" && notes != "" {
@@ -140,9 +141,9 @@ func TestConcurrentWriters(t *testing.T) {
 	recorded := produced(t, "a", 3)
 	go func() {
 		defer close(done)
-		recorded.Run(t, codec, first)
+		feed.Packets(t, codec, recorded.Packets, first)
 	}()
-	produced(t, "b", 3).Run(t, codec, second)
+	feed.Packets(t, codec, produced(t, "b", 3).Packets, second)
 	<-done
 	if text, err := contents(dir); err != nil || strings.Count(text, "\n") != 8 {
 		t.Errorf("%v\n%s", err, text)
@@ -156,7 +157,7 @@ func TestInvalidUTF8(t *testing.T) {
 			p.Data[at+2] = 0xf4
 		}
 	}
-	r.Run(t, codec, openTables(t, dir))
+	feed.Packets(t, codec, r.Packets, openTables(t, dir))
 	if learned, err := stored.Learned(dir); err != nil || !learned["br\ufffdker-1:9092"] {
 		t.Errorf("%v, %v", learned, err)
 	}

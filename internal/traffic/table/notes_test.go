@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/traffic"
@@ -29,7 +30,7 @@ func TestNotes(t *testing.T) {
 	for name, snap := range map[string]int{"truncated packets": 90, "no exchanges": 56} {
 		dir, r := t.TempDir(), produced(t, "shop", 5)
 		r.Packets = synth.Snap(r.Packets, snap)
-		want := r.Run(t, codec, openTables(t, dir)).Omitted()
+		want := feed.Packets(t, codec, r.Packets, openTables(t, dir)).Omitted()
 		s := readFolder(t, dir)
 		if got := s.Omitted(); want.Complete() || !slices.Equal(got.Notes(), want.Notes()) || !slices.Equal(s.Coverage(), want.Gaps()) || got.Check() != nil {
 			t.Errorf("%s: notes %q and coverage %q, want %q", name, got.Notes(), s.Coverage(), want.Notes())
@@ -70,9 +71,9 @@ func TestPartOfCapture(t *testing.T) {
 	r.Now = r.Now.Add(time.Hour)
 	earlier := len(r.Packets)
 	r.App(t, codec, "late", "10.0.0.6:50001", "10.0.0.9:9092").Call("Metadata", 9, `{}`, `{}`)
-	r.Run(t, codec, openTables(t, dir))
+	feed.Packets(t, codec, r.Packets, openTables(t, dir))
 	r.Packets = r.Packets[earlier:]
-	r.Run(t, codec, openTables(t, dir))
+	feed.Packets(t, codec, r.Packets, openTables(t, dir))
 	if s := readFolder(t, dir); s.Exchanges != 4 {
 		t.Errorf("%d exchanges", s.Exchanges)
 	}
@@ -90,7 +91,7 @@ func TestReport(t *testing.T) {
 	}
 
 	fromCapture, fromTables := report.New(codec, "4.4"), report.New(codec, "4.4")
-	r.Run(t, codec, fromCapture, openTables(t, dir))
+	feed.Packets(t, codec, r.Packets, fromCapture, openTables(t, dir))
 	// A response without its request has no client id. In a capture, its connection shows the client.
 	w := openTables(t, dir)
 	orphan := dataset.Exchange{Row: &row.Row{At: r.Now, Client: "10.0.0.5", Host: "10.0.0.5", Received: 58}, Weight: 1, Machine: "a"}

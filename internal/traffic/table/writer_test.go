@@ -13,6 +13,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/internal/traffic/table"
@@ -28,7 +29,7 @@ func write(t *testing.T, dir string, r *synth.Recorder) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Run(t, codec, w)
+	feed.Packets(t, codec, r.Packets, w)
 }
 
 // files returns the names of all files of a table.

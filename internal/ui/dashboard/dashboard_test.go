@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/cause/risk"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
@@ -26,7 +27,7 @@ func render(t *testing.T, r *synth.Recorder) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Run(t, codec, report, page)
+	feed.Packets(t, codec, r.Packets, report, page)
 	var b bytes.Buffer
 	if err := page.Write(&b); err != nil {
 		t.Fatal(err)

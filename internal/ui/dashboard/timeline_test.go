@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/scene"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/ui/dashboard"
@@ -15,7 +16,7 @@ func skipping(t *testing.T) *report.Report {
 	t.Helper()
 	report := report.New(codec, "4.4")
 	report.KeepChart(0)
-	scene.Record(t, codec, `
+	feed.Packets(t, codec, scene.Record(t, codec, `
 		client app id=<b>app
 		shop produce audit/0 took=200ms
 		shop produce orders/0 n=10
@@ -26,7 +27,7 @@ func skipping(t *testing.T) *report.Report {
 		app fetch orders/0 n=10
 		wait 5s
 		app fetch orders/0=30 n=10
-		app commit orders/0=40`).Run(t, codec, report)
+		app commit orders/0=40`).Packets, report)
 	return report
 }
 
@@ -77,14 +78,14 @@ func TestTicketHasPictures(t *testing.T) {
 func TestTicketBeginsWithTimelineAndOpenWarnings(t *testing.T) {
 	r := report.New(codec, "4.4")
 	r.KeepChart(0)
-	scene.Record(t, codec, `
+	feed.Packets(t, codec, scene.Record(t, codec, `
 		app join billing assigned=orders/0,1
 		app commit orders/0=0 orders/1=0
 		repeat 60 every 3s
 			shop produce orders/0 n=2
 			shop produce orders/1 n=3
 			app heartbeat
-		end`).Run(t, codec, r)
+		end`).Packets, r)
 	var b strings.Builder
 	if err := (&dashboard.Ticket{Source: "prod"}).Write(&b, r); err != nil {
 		t.Fatal(err)
@@ -106,10 +107,10 @@ func TestTicketBeginsWithTimelineAndOpenWarnings(t *testing.T) {
 func TestEventsOfSeveralDaysHaveDates(t *testing.T) {
 	long := report.New(codec, "4.4")
 	long.KeepChart(0)
-	scene.Record(t, codec, `
+	feed.Packets(t, codec, scene.Record(t, codec, `
 		app join billing assigned=orders/0
 		wait 25h
-		shop produce orders/0`).Run(t, codec, long)
+		shop produce orders/0`).Packets, long)
 	for r, hasDates := range map[*report.Report]bool{long: true, skipping(t): false} {
 		if e := dashboard.TimelineOf(r, dashboard.Focus{}).Events[0]; (e.Day != "") != hasDates {
 			t.Errorf("%s has the day %q", e.Text, e.Day)
@@ -124,12 +125,12 @@ func TestSumOfAGroupSaysWhatItLacks(t *testing.T) {
 	} {
 		r := report.New(codec, "4.4")
 		r.KeepChart(0)
-		scene.Record(t, codec, strings.ReplaceAll(`
+		feed.Packets(t, codec, scene.Record(t, codec, strings.ReplaceAll(`
 			app join billing assigned=orders/ALL
 			app fetch orders/ALL n=10
 			app commit orders/ALL=5
 			wait 5s
-			app commit orders/ALL=8`, "ALL", fmt.Sprint("0-", last))).Run(t, codec, r)
+			app commit orders/ALL=8`, "ALL", fmt.Sprint("0-", last))).Packets, r)
 		groups := dashboard.TimelineOf(r, dashboard.Focus{}).Groups
 		if len(groups) != 1 {
 			t.Fatalf("got %d pictures of groups", len(groups))

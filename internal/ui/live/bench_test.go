@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/traffic/savefile"
 )
@@ -41,7 +42,7 @@ func BenchmarkSave(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		packets.Run(b, codec, file)
+		feed.Packets(b, codec, packets.Packets, file)
 		command += time.Since(start)
 	}
 	b.ReportMetric(float64(all)/float64(tenth), "x-tenth")

@@ -14,6 +14,7 @@ import (
 	"github.com/kscope/kscope/capture/pcap"
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/client"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/traffic/row"
@@ -60,7 +61,7 @@ func open(t testing.TB, set func(*live.Store), record func(*synth.Recorder)) *pa
 func (p *page) record(write func(*synth.Recorder)) {
 	r := &synth.Recorder{}
 	write(r)
-	r.Run(p.t, codec, p.report, p.store)
+	feed.Packets(p.t, codec, r.Packets, p.report, p.store)
 }
 
 func (p *page) get(address string, parameters ...string) (status int, body string) {

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/forest"
 	"github.com/kscope/kscope/internal/dev/testkit/scene"
-	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/finding"
 	"github.com/kscope/kscope/internal/traffic"
 	"github.com/kscope/kscope/message"
@@ -57,7 +57,7 @@ func TestVerbs(t *testing.T) {
 			continue
 		}
 		last := ""
-		(&synth.Recorder{Packets: c.Packets}).Run(t, codec, traffic.Func{Need: traffic.Bodies, Do: func(e *traffic.Event) {
+		feed.Packets(t, codec, c.Packets, traffic.Func{Need: traffic.Bodies, Do: func(e *traffic.Event) {
 			last = e.API + e.Undecoded
 			if len(e.Error) > 0 {
 				last += fmt.Sprint(" ", []string(e.Error))

@@ -16,6 +16,7 @@ import (
 
 	"github.com/kscope/kscope/capture"
 	"github.com/kscope/kscope/capture/pcap"
+	"github.com/kscope/kscope/internal/dev/testkit/feed"
 	"github.com/kscope/kscope/internal/dev/testkit/scene"
 	"github.com/kscope/kscope/internal/dev/testkit/synth"
 	"github.com/kscope/kscope/internal/diagnosis/guarantees"
@@ -170,7 +171,7 @@ func (s script) state(t *testing.T, codec *message.Codec) State {
 	all := State{Cluster: c, Book: guarantees.New(codec, c), Times: timing.New(c), Packets: packets, Given: s.given}
 	c.Asked, c.Memory = s.options["asked"] != 0, s.options["model"]
 	all.Book.Partial, all.Book.Memory = s.options["partial"] != 0, s.options["book"]
-	(&synth.Recorder{Packets: packets}).Run(t, codec, sink{&all, int64(s.options["weight"])})
+	feed.Packets(t, codec, packets, sink{&all, int64(s.options["weight"])})
 	return all
 }
 
