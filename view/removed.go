@@ -3,14 +3,18 @@ package view
 import (
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/message"
 )
 
+// builtin is shared by all pages, because a new catalog reads its index again.
+var builtin = sync.OnceValue(catalog.Builtin)
+
 // removal returns the sentences about a version of an API that the newest release no longer has, or "".
 func removal(s *message.Spec) string {
-	c := catalog.Builtin()
+	c := builtin()
 	api, err := c.API(s.APIKey)
 	if err != nil || !s.IsAPI() || !slices.Contains(api.Names, s.Schema.APIName()) {
 		return ""

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/internal/protocol/refusal"
@@ -19,6 +20,9 @@ const (
 	removedVersion  = "Kafka 4.4 no longer has this version, and closes the connection for each such request."
 	onlyControllers = " Only controllers accept this API; a broker closes the connection."
 )
+
+// builtin is shared by all pages, because a new catalog reads its index again.
+var builtin = sync.OnceValue(catalog.Builtin)
 
 // AddTo adds the reasons for which Kafka refuses the request of a page, if that has one. link returns the link to an
 // example, and may be nil.
@@ -43,7 +47,7 @@ func AddTo(g *view.Page, c *message.Codec, link func(Example) view.Link) {
 
 // introduction returns the paragraph before the list of a request.
 func introduction(s *message.Spec, isRemoved bool) string {
-	api, _ := catalog.Builtin().APIByName(fmt.Sprint(s.APIKey), "") // by the key, because some APIs were renamed
+	api, _ := builtin().APIByName(fmt.Sprint(s.APIKey), "") // by the key, because some APIs were renamed
 	switch {
 	case !refusal.Covers(api.Name):
 		return removed
@@ -59,6 +63,6 @@ func introduction(s *message.Spec, isRemoved bool) string {
 
 // isKafkas reports whether a release of Kafka has the version of a request, so that it is not only in a loaded schema.
 func isKafkas(s *message.Spec) bool {
-	e, err := catalog.Builtin().Lookup(s.Name, "")
+	e, err := builtin().Lookup(s.Name, "")
 	return err == nil && e.Versions().Has(s.Version)
 }
