@@ -22,7 +22,7 @@ import (
 // versions, by API key, or all versions if supported is nil.
 // Errors begin with the place of the rule and the key that is invalid.
 func Compile(c *message.Codec, supported map[int16]schema.Versions, rules []Rule) (*Rules, error) {
-	rs := &Rules{codec: c, supported: supported, newest: message.New(c.Catalog, "")}
+	rs := &Rules{codec: c, supported: supported, newest: c.Newest()}
 	for _, r := range rules {
 		k := compiler{Rules: rs, rule: &compiled{Rule: r, key: anyAPI, cut: never, dice: rand.New(rand.NewPCG(r.Seed, 1))}}
 		for _, check := range []func() error{k.api, k.numbers, k.answer, k.errorCode, k.version, k.raw, k.disconnect, k.values, k.names} {

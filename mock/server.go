@@ -52,9 +52,9 @@ type Server struct {
 
 // New returns a node of the codec's release. It fails if a rule is invalid.
 func New(c *message.Codec, o Options) (*Server, error) {
-	s := &Server{
-		codec: message.New(c.Catalog, releaseOf(c)), newest: message.New(c.Catalog, ""),
-		offer: o.Offer, opts: o, open: map[io.Closer]bool{},
+	s := &Server{codec: c, newest: c.Newest(), offer: o.Offer, opts: o, open: map[io.Closer]bool{}}
+	if c.Release == "" {
+		s.codec = message.New(c.Catalog, releaseOf(c))
 	}
 	if s.offer == nil {
 		s.offer = NewOffer(c, "")

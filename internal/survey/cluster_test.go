@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/catalog"
+	"github.com/kscope/kscope/internal/base/lazy"
 	"github.com/kscope/kscope/internal/diagnosis/report"
 	"github.com/kscope/kscope/internal/protocol/body"
 	"github.com/kscope/kscope/internal/survey"
@@ -25,6 +26,8 @@ import (
 )
 
 var codec = message.New(catalog.Builtin(), "")
+
+var codecOf = lazy.ByKey(func(r catalog.Release) *message.Codec { return message.New(codec.Catalog, r) })
 
 type object = map[string]any
 
@@ -100,7 +103,7 @@ func newCluster(t testing.TB, release catalog.Release) *cluster {
 // listen starts a broker, and returns its address.
 func (c *cluster) listen(id int, release catalog.Release) *net.TCPAddr {
 	reach := func(*mock.Exchange) { c.reached.Store(id, true) }
-	s, err := mock.New(message.New(codec.Catalog, release), mock.Options{Handler: c, Node: mock.Node{ID: int32(id)}, OnExchange: reach})
+	s, err := mock.New(codecOf(release), mock.Options{Handler: c, Node: mock.Node{ID: int32(id)}, OnExchange: reach})
 	if err != nil {
 		c.t.Fatal(err)
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 
 	"github.com/kscope/kscope/catalog"
 	"github.com/kscope/kscope/jsonform"
@@ -149,9 +150,22 @@ func (w *writer) array(op int, elements []any) {
 // plain writes a value whatever its type. Mismatches with the schema are found when
 // the text is encoded.
 func (w *writer) plain(v any) {
-	text, err := json.Marshal(v)
-	if err != nil {
-		w.err = err
+	switch v := v.(type) { // most values are integers, for which package json takes several times as long
+	case int:
+		w.integer(int64(v))
+	case int16:
+		w.integer(int64(v))
+	case int32:
+		w.integer(int64(v))
+	case int64:
+		w.integer(v)
+	default:
+		text, err := json.Marshal(v)
+		if err != nil {
+			w.err = err
+		}
+		w.text = append(w.text, text...)
 	}
-	w.text = append(w.text, text...)
 }
+
+func (w *writer) integer(n int64) { w.text = strconv.AppendInt(w.text, n, 10) }
