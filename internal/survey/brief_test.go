@@ -21,6 +21,7 @@ import (
 // TestViewsOfALargeCluster compares the views of a brief cluster with those of a whole copy.
 func TestViewsOfALargeCluster(t *testing.T) {
 	testsize.Computes(t)
+	testsize.Further(t) // a variant of TestFaultsInALargeCluster
 	c, r, now := newLargeCluster(t), report.New(codec, "4.4"), 0
 	s := watching(c.addrs[1].String())
 	s.FetchLimit, r.Window = 0, time.Minute
@@ -98,6 +99,7 @@ func keysOf(s *sheet.Sheet) string {
 // TestFiguresOfALargeCluster checks the sums of a page, although polls ask for few start offsets, and charts have room for few groups.
 func TestFiguresOfALargeCluster(t *testing.T) {
 	testsize.Computes(t)
+	testsize.Further(t) // a variant of TestFaultsInALargeCluster
 	c, r, now := newLargeCluster(t), report.New(codec, "4.4"), 0
 	s := watching(c.addrs[1].String())
 	s.FetchLimit, r.Window = 0, time.Minute

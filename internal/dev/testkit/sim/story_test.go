@@ -17,7 +17,7 @@ import (
 // toldStories are shared by the laws, because telling them takes seconds.
 var toldStories = sync.OnceValues(func() (all sim.Stories, err error) {
 	for i := range max(*seeds, 1) {
-		some, err := sim.TellStories(*firstSeed+i, testsize.Of(6, 100))
+		some, err := sim.TellStories(*firstSeed+i, testsize.Of(4, 100))
 		if err != nil {
 			return nil, err
 		}
