@@ -41,7 +41,7 @@
 #   make form         check the format, and run go vet
 #   make checks       vet for macOS and Windows, and lint the files that interop/checks/exempt.txt lacks; CHECKS=tsc selects some
 #   make released     read the stored files of all releases with all commands
-#   make stories      run the tests with simulated groups, clusters, faulty brokers and damaged messages, with all their seeds and cases
+#   make stories      run the tests with simulated groups, clusters, faulty brokers and damaged messages, and the long scripts, with all their cases
 #   make archive      build the playground and an archive without the profile, and use their contents
 #   make race         run the tests of the code for connections under the race detector; needs a C compiler
 #   make interop      run the further tests with real Kafka clusters, clients and browsers
@@ -130,7 +130,8 @@ released:
 .PHONY: stories
 stories:
 	@$(STRICT) KSCOPE_ALL=1 go $(TEST) ./internal/dev/testkit/sim ./internal/survey/... ./internal/testers/conform ./explain ./view | $(REPORT)
-	@$(STRICT) KSCOPE_ALL=1 go $(TEST) ./cmd/kscope -run '^TestScripts$$/^(conform|doctor-.*|errorlog|outages)$$' | $(REPORT)
+	@$(STRICT) scripts=$$(cd cmd/kscope/testdata/script && grep -lF '[!all]' *.txtar | sed 's/.txtar$$//' | paste -sd '|' -); \
+	KSCOPE_ALL=1 go $(TEST) ./cmd/kscope -run "^TestScripts$$/^($$scripts)$$" | $(REPORT)
 
 .PHONY: archive
 archive:

@@ -97,7 +97,7 @@ func randomField(t *testing.T, r *rand.Rand) wrongField {
 // TestWrongFields measures how many wrong fields fail a check, as a harm or as a difference. With -fields 200 -seed N -v, it lists the others.
 func TestWrongFields(t *testing.T) {
 	t.Parallel()
-	n, r := max(*wrongFields, testsize.Of(3, 60)), rand.New(rand.NewPCG(*fieldSeed, 0))
+	n, r := max(*wrongFields, testsize.Of(2, 60)), rand.New(rand.NewPCG(*fieldSeed, 0))
 	counts := make([]int, n) // of failed checks
 	var g errgroup.Group
 	g.SetLimit(6)

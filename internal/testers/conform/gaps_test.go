@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kscope/kscope/fault"
+	"github.com/kscope/kscope/internal/dev/testkit/testsize"
 )
 
 // TestController uses a broker that refuses the first request of each kind, as one with ZooKeeper
@@ -65,6 +66,7 @@ func TestGaps(t *testing.T) {
 
 // TestNamedTopic runs many checks on the two partitions of an existing topic.
 func TestNamedTopic(t *testing.T) {
+	testsize.Further(t) // a variant of TestMock
 	t.Parallel()
 	o := Options{Only: []string{"produce", "fetch", "offsets", "transactions"}, Skip: []string{"*.expiry", "*.leader-hint"}, Write: true, Topic: "orders"}
 	for id, r := range against(t, o, fault.Rule{API: "CreateTopics", Error: "POLICY_VIOLATION"}) {

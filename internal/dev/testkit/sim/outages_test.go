@@ -161,8 +161,9 @@ var rareStories = []struct {
 }
 
 func TestRareStoriesWithOutages(t *testing.T) {
+	testsize.Further(t) // further seeds of TestStoriesWithOutages
 	lab := newLab(t)
-	for _, c := range rareStories[:testsize.Of(1, len(rareStories))] {
+	for _, c := range rareStories {
 		t.Run(c.overlap, func(t *testing.T) {
 			t.Parallel()
 			s, err := lab.Tell(sim.DrawStory(c.seed, c.number, sim.WithPlainOutages))

@@ -103,7 +103,7 @@ func (w *world) watch(flows []*sim.Flow, watch sim.Watch, look func(time.Duratio
 
 // The limits are what this small sample gets, with a margin. They detect a large regression; make simulate measures the rates.
 func TestRates(t *testing.T) {
-	trial := sim.Trial{Seed: 2, Flows: testsize.Of(4, 80), Length: lawLength, Interval: time.Minute, Sources: []sim.Source{sim.Watched, sim.Checked}}
+	trial := sim.Trial{Seed: 2, Flows: testsize.Of(3, 80), Length: lawLength, Interval: time.Minute, Sources: []sim.Source{sim.Watched, sim.Checked}}
 	score, err := trial.Run(newLab(t))
 	if err != nil {
 		t.Fatal(err)
